@@ -30,6 +30,7 @@ using kafka::ErrorCode;
 constexpr int parcels_each = 22;  // in a partition, at the start
 constexpr size_t late_fault = 0;  // of the planned faults
 constexpr size_t death_fault = 1;
+constexpr int32_t session_ms_max = 15'000;
 
 // The killed packer's last parcel is not stored, so a commit before the work loses it. The slow parcel
 // usually meets a rebalance. A second one comes when the group is stable, as only then does a client
@@ -67,6 +68,8 @@ RunData data_of(uint64_t seed, int version) {
   if (version >= 3) {
     const std::string street = make.word(6);
     data.lists[".later"] = {fmt::format("{}:parcel {} takes {} ms", street, make.word(8), slow_ms)};
+  }
+  if (version >= 3 && version < 6) {
     data.faults.emplace_back("delay Produce of packed at record 1 after 700 ms");
   }
   // The probe: the last poll of each packer returns records of all its partitions.
@@ -94,7 +97,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 5);
+  return data_of(seed, 6);
 }
 
 bool has_joined(const std::vector<Join>& joins, const std::string& client, uint64_t before) {
@@ -265,7 +268,29 @@ void diagnose_unpacked(const Model& model, const Parcel& parcel, Finding& findin
   }
 }
 
+// A JoinGroup carries the timeout, so the grader need not wait for it.
+std::optional<Finding> long_session(const Model& model) {
+  const auto joins = joins_of(model);
+  const auto join = std::ranges::max_element(joins, {}, &Join::session_timeout_ms);
+  if (model.run.lab_version < 6 || join == joins.end() ||
+      join->session_timeout_ms <= session_ms_max) {
+    return std::nullopt;
+  }
+  Finding finding = fail_with(
+      {.expected = msg("the group notices a killed packer within {} ms", session_ms_max),
+       .saw = msg("frame {}: {} joins with session.timeout.ms = {}", join->frame, join->client_id,
+                  join->session_timeout_ms),
+       .advice = msg("nobody reads the partitions of the killed packer until its {} ({} ms) is over",
+                     terms::session_timeout, join->session_timeout_ms)},
+      model.fault(death_fault) != nullptr);  // until then, the run shows the earlier rules
+  finding.headline = msg("the session timeout is too long");
+  return finding;
+}
+
 Finding all_are_packed(const Model& model) {
+  if (auto too_long = long_session(model)) {
+    return *too_long;
+  }
   const auto parcels = parcels_of(model.run);
   const auto diagnose = [&](const Difference& difference, Finding& finding) {
     if (difference.kind == Difference::Kind::Surplus) {
@@ -409,7 +434,11 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode groups_lab() {
-  static constexpr ErrorProbe probe{"10.6", "parcels", {"packed"}, Times::AtLeastOnce};
+  static constexpr ErrorProbe probe{.rule = "10.6",
+                                    .input = "parcels",
+                                    .outputs = {"packed"},
+                                    .times = Times::AtLeastOnce,
+                                    .demands_reaction_from_version = 6};
   // Longer than the slow parcel and a client's interval of automatic commits together.
   return {.id = "10",
           .make_data = make_data,

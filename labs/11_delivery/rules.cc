@@ -14,6 +14,7 @@
 
 #include "labs/11_delivery/advice.h"
 #include "labs/11_delivery/mode.h"
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -49,10 +50,11 @@ RunData data_of(uint64_t seed, int version) {
   }
   if (version >= 3) {  // in each mode, the step that the other one must wait for
     data.faults.push_back(fmt::format(
-        "reject writing sent-invoices from record {} of sent-invoices times 4 after 6000 ms",
-        make.number(16, 24)));
+        "reject writing sent-invoices from record {} of sent-invoices times {} after {} ms",
+        make.number(16, 24), version >= 4 ? rejected_tries : 4, hold_ms));
     data.faults.push_back(
-        fmt::format("reject reading adverts from record {} of sent-adverts", make.number(9, 14)));
+        fmt::format("reject reading adverts from record {} of sent-adverts{}", make.number(9, 14),
+                    version >= 4 ? fmt::format(" times {}", rejected_tries) : ""));
   }
   data.broker = with_session_timeout(1'000);
   const std::string text = std::to_string(count);
@@ -66,7 +68,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
+  return data_of(seed, 4);
 }
 
 Finding positions_are_committed(const Model& model) {

@@ -363,7 +363,11 @@ constexpr Rule lab_rules[] = {
 }  // namespace incident
 
 LabCode incident_lab() {
-  static constexpr ErrorProbe probe{"17.6", "usage", {"bills", "rejected"}};
+  static constexpr ErrorProbe probe{.rule = "17.6",
+                                    .input = "usage",
+                                    .outputs = {"bills", "rejected"},
+                                    .demands_reaction_from_version = 7,
+                                    .later_rule = "17.7"};
   return {.id = "17",
           .make_data = incident::make_data,
           .rules = incident::lab_rules,

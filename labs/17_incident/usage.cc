@@ -64,6 +64,8 @@ RunData data_of(uint64_t seed, int version) {
       newcomer = make.word(7);
     }
     usage.back() = newcomer + ":used 1 MB";
+  }
+  if (version >= 2 && version < 7) {
     data.faults = {
         fmt::format("delay Produce of bills at record 200 after {} ms", version >= 3 ? 1500 : 700)};
   }
@@ -96,7 +98,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 6);
+  return data_of(seed, 7);
 }
 
 std::vector<Use> uses_of(const RunData& run) {

@@ -169,8 +169,11 @@ constexpr Rule lab_rules[] = {
 namespace kraftlab {
 
 LabCode security_lab() {
-  static constexpr ErrorProbe probe{
-      .rule = "20.8", .input = "orders", .outputs = {"invoices"}, .file = "orders.txt"};
+  static constexpr ErrorProbe probe{.rule = "20.8",
+                                    .input = "orders",
+                                    .outputs = {"invoices"},
+                                    .file = "orders.txt",
+                                    .demands_reaction_from_version = 4};
   return {.id = "20",
           .make_data = security::make_data,
           .rules = security::lab_rules,

@@ -65,7 +65,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
+  return data_of(seed, 4);
 }
 
 std::vector<Action> cue(const Model& model) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "labs/22_schemas/registry_outage.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/error_probe.h"
@@ -53,12 +54,21 @@ class OldProducer {
     }
   }
 
-  // Orders of both versions, and one record among the later ones that is not Avro.
+  // Orders, and one record among the later ones that is not Avro. From the lab's version 5 on, no order
+  // has the first schema yet: a reader must not have it in its cache before write_outage().
   void write(const std::string& list) {
     const uint64_t count = make_.number(8, 14);
     const uint64_t unreadable_at = make_.number(4, count - 2);
     for (uint64_t i = 0; i < count; ++i) {
-      data_.lists[list].push_back(in_base64(i == unreadable_at ? unreadable() : order(i % 2)));
+      const size_t at = data_.lab_version >= 5 ? 1 : i % 2;
+      data_.lists[list].push_back(in_base64(i == unreadable_at ? unreadable() : order(at)));
+    }
+  }
+
+  void write_outage() {
+    data_.lists[refused_id_list] = {std::to_string(ids_[0])};
+    for (uint64_t left = make_.number(3, 6); left > 0; --left) {
+      data_.lists[outage_list].push_back(in_base64(order(0)));
     }
   }
 
@@ -139,9 +149,13 @@ RunData data_of(uint64_t seed, int version) {
   if (version >= 4) {
     old.write_corrupt(".late");
   }
-  data.faults = {"delay Produce of invoices at record 1 after 1500 ms",
-                 fmt::format("delay Produce of unreadable at record {} after 500 ms",
-                             unreadable_values(data).size())};
+  if (version >= 5) {
+    old.write_outage();
+  } else {
+    data.faults = {"delay Produce of invoices at record 1 after 1500 ms"};
+  }
+  data.faults.push_back(fmt::format("delay Produce of unreadable at record {} after 500 ms",
+                                    unreadable_values(data).size()));
   if (version >= 2) {
     old.write_probe_order();
   }
@@ -158,7 +172,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 4);
+  return data_of(seed, 5);
 }
 
 std::vector<std::string> unreadable_values(const RunData& run) {

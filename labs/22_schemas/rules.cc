@@ -7,12 +7,14 @@
 #include <algorithm>
 
 #include "labs/22_schemas/order_versions.h"
+#include "labs/22_schemas/registry_outage.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/local/os/words.h"
+#include "protocol/base64.h"
 
 namespace kraftlab {
 namespace order_versions {
@@ -23,10 +25,36 @@ using Kind = Difference::Kind;
 constexpr int shop = 1;
 constexpr int billing = 2;
 
+// Billing's first start may exit when the registry refuses a lookup.
+const Incarnation* exit_after_refusal(const Model& model) {
+  const auto first = std::ranges::find(model.incarnations, billing, &Incarnation::program);
+  const bool has_exited = first != model.incarnations.end() && first->is == ProgramState::Is::Ended;
+  return has_exited && has_refused_lookup(model) ? &*first : nullptr;
+}
+
 bool has_failed(const Model& model, int program) {
   return std::ranges::any_of(model.incarnations, [&](const Incarnation& one) {
-    return one.program == program && one.is == ProgramState::Is::Ended && one.status != 0;
+    return one.program == program && one.is == ProgramState::Is::Ended && one.status != 0 &&
+           &one != exit_after_refusal(model);
   });
+}
+
+// A new start repeats the work that the old one has not committed.
+Times times_of_outputs(const Model& model) {
+  return exit_after_refusal(model) != nullptr ? Times::AtLeastOnce : Times::ExactlyOnce;
+}
+
+// True if that value is a valid order whose schema the registry has refused.
+bool diagnose_outage(const Model& model, const std::string& value, Finding& finding) {
+  const auto has_value = [&](const std::string& line) { return kafka::from_base64(line) == value; };
+  if (!has_refused_lookup(model) || std::ranges::none_of(model.run.list(outage_list), has_value)) {
+    return false;
+  }
+  finding.fault = msg("the registry refused to look up this order's schema, with error code 40301");
+  finding.advice =
+      msg("the order is valid, and the registry has failed. Catch only the errors that blame the "
+          "value. After any other error, try again or end the program");
+  return true;
 }
 
 std::string field_of(const nlohmann::json& order, const char* name, const std::string& usual) {
@@ -42,6 +70,16 @@ std::vector<Action> cue(const Model& model) {
   }
   if (model.output("unreadable").size() + 1 >= unreadable_values(model.run).size()) {
     due.emplace_back(action::SendList{".last", "orders"});
+  }
+  const RunData& run = model.run;
+  if (!run.list(outage_list).empty() &&
+      model.output("unreadable").size() >= unreadable_values(run).size() &&
+      model.output("invoices").size() + run.list(outage_list).size() >=
+          run.list(".invoices").size()) {
+    due.emplace_back(action::SendList{outage_list, "orders"});
+  }
+  if (exit_after_refusal(model) != nullptr) {
+    due.emplace_back(action::RestartProgram{billing});
   }
   return due;
 }
@@ -196,9 +234,14 @@ Finding unreadable_is_set_aside(const Model& model) {
         std::ranges::count(model.log("orders"), difference.record.value, &Record::value) == 0) {
       finding.advice = msg("no record of orders has this value. Copy the value's bytes unchanged");
     }
+    if (difference.kind == Kind::Surplus &&
+        diagnose_outage(model, difference.record.value.value_or(""), finding)) {
+      finding.headline = msg("billing set a valid order aside");
+    }
   };
   const ExpectedTopic wanted{.topic = "unreadable",
                              .records = with_values(unreadable_values(model.run)),
+                             .times = times_of_outputs(model),
                              .ordering = Ordering::Any};
   const Finding finding = check_topic(model, wanted, expected, diagnose);
   // A commit that does not wait for the last answer is still to come.
@@ -240,10 +283,21 @@ Finding orders_are_billed(const Model& model) {
                          : msg("an invoice is ID AMOUNT CURRENCY, once for each order. An old "
                                "order gets the default of "
                                "currency, which must be EUR. A new one has its own");
+    const std::vector<std::string>& last_orders = model.run.list(outage_list);
+    if (const size_t first = invoices.size() - last_orders.size();
+        difference.kind == Kind::Missing && difference.index >= first &&
+        exit_after_refusal(model) == nullptr) {
+      diagnose_outage(model,
+                      kafka::from_base64(last_orders.at(difference.index - first)).value_or(""),
+                      finding);
+    }
   };
-  Finding finding = check_topic(
-      model, {.topic = "invoices", .records = with_values(invoices), .ordering = Ordering::Any},
-      msg("each order of every version has its invoice"), diagnose);
+  const ExpectedTopic wanted{.topic = "invoices",
+                             .records = with_values(invoices),
+                             .times = times_of_outputs(model),
+                             .ordering = Ordering::Any};
+  Finding finding =
+      check_topic(model, wanted, msg("each order of every version has its invoice"), diagnose);
   const auto effect_of = [&](const Record& record) {
     const nlohmann::json order = registry.decoded(record);
     const std::string start = order.is_object() ? field_of(order, "id", "") + " " : "?";
@@ -252,9 +306,14 @@ Finding orders_are_billed(const Model& model) {
     return invoice != invoices.end() ? Effect{"invoices", *invoice}
                                      : Effect{"unreadable", record.value};
   };
-  return finding.outcome == Outcome::Pass ? early_commit(model, "orders", effect_of)
-                                                .value_or(wrong_default(registry).value_or(finding))
-                                          : finding;
+  // A commit at billing's exit explains an invoice that the new start does not write.
+  const bool has_passed = finding.outcome == Outcome::Pass;
+  if (has_passed || exit_after_refusal(model) != nullptr) {
+    if (auto early = early_commit(model, "orders", effect_of)) {
+      return *early;
+    }
+  }
+  return has_passed ? wrong_default(registry).value_or(finding) : finding;
 }
 
 Finding nothing_else_changes(const Model& model) {
@@ -304,7 +363,10 @@ constexpr Rule lab_rules[] = {
 }  // namespace order_versions
 
 LabCode schemas_lab() {
-  static constexpr ErrorProbe probe{"22.6", "orders", {"invoices", "unreadable"}};
+  static constexpr ErrorProbe probe{.rule = "22.6",
+                                    .input = "orders",
+                                    .outputs = {"invoices", "unreadable"},
+                                    .demands_reaction_from_version = 5};
   return {.id = "22",
           .make_data = order_versions::make_data,
           .rules = order_versions::lab_rules,
@@ -312,7 +374,8 @@ LabCode schemas_lab() {
           .idle_limit_s = 10,
           .make_earlier_data = order_versions::data_of,
           .error_probe = &probe,
-          .step_checks = schemas_step_checks()};
+          .step_checks = schemas_step_checks(),
+          .fixtures = {order_versions::registry_outage}};
 }
 
 }  // namespace kraftlab

@@ -5,6 +5,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <csignal>
+#include <fstream>
 #include <list>
 
 #include "broker/client/given_properties.h"
@@ -29,9 +30,23 @@ bool is_allowed(std::string_view list, std::string_view wanted) {
   });
 }
 
+// The grader's fault (labs/local/services/registry_process.h).
+bool refuses_as_planned(const std::string& fault_file, const web::Request& request) {
+  const auto& path = request.path;
+  if (fault_file.empty() || path.size() < 3 || path[0] != "schemas" || path[1] != "ids") {
+    return false;
+  }
+  std::string id;
+  if (!std::getline(std::ifstream(fault_file), id) || id != path[2]) {
+    return false;
+  }
+  return static_cast<bool>(std::ofstream(fault_file, std::ios::app) << "refused\n" << std::flush);
+}
+
 class Registry : public web::Application {
  public:
-  Registry(Replica& replica, const RegistryConfig& config) : replica_(replica), config_(config) {}
+  Registry(Replica& replica, const RegistryConfig& config, std::string fault_file)
+      : replica_(replica), config_(config), fault_file_(std::move(fault_file)) {}
 
   // It has no page of its own, and a browser names the page of every request that may write.
   std::optional<web::Answer> admit(web::Request& request, const web::Caller& caller) override {
@@ -69,6 +84,8 @@ class Registry : public web::Application {
     if (request.method == "OPTIONS" && !request.allowed_origin.empty()) {
       response.headers = {{"Access-Control-Allow-Methods", config_.pages.methods},
                           {"Access-Control-Allow-Headers", config_.pages.headers}};
+    } else if (refuses_as_planned(fault_file_, request)) {
+      response = answer_of(failure(Code{40301}, "This lookup is denied. The grader planned this"));
     } else {
       const auto decide = route(request, config_.is_lenient);
       response = answer_of(decide ? replica_.run(*decide, config_.timeout_ms)
@@ -83,6 +100,7 @@ class Registry : public web::Application {
 
   Replica& replica_;
   const RegistryConfig& config_;
+  std::string fault_file_;  // empty: none
 };
 
 // It may be started before its broker.
@@ -119,7 +137,7 @@ Checked<std::string> listen(web::HttpServer& server, asio::io_context& context,
   }
 }
 
-Checked<> serve(const RegistryConfig& config) {
+Checked<> serve(const RegistryConfig& config, const std::string& fault_file) {
   for (const std::string& name : config.without_effect) {
     spdlog::warn("The property {} has no effect here", name);
   }
@@ -127,7 +145,7 @@ Checked<> serve(const RegistryConfig& config) {
                   [](const std::string& text) { spdlog::warn("{}", text); });
   TRY(load(replica, config));
   asio::io_context context(1);
-  Registry registry(replica, config);
+  Registry registry(replica, config, fault_file);
   std::list<web::HttpServer> servers;
   for (const kafka::HostPort& address : config.listeners) {
     const std::string url =
@@ -142,7 +160,7 @@ Checked<> serve(const RegistryConfig& config) {
 }
 
 Checked<> run(const std::optional<std::string>& file, const std::vector<std::string>& overrides,
-              const std::optional<std::string>& client_file) {
+              const std::optional<std::string>& client_file, const std::string& fault_file) {
   const auto from_file = file ? kafka::read_client_properties(*file) : kafka::ClientProperties();
   const auto client = kafka::file_properties(client_file);
   if (!from_file || !client) {
@@ -151,7 +169,7 @@ Checked<> run(const std::optional<std::string>& file, const std::vector<std::str
   kafka::ClientProperties properties = kafka::parse_key_values(overrides);
   properties.insert(from_file->begin(), from_file->end());
   const RegistryConfig config = TRY(registry_config(properties, *client));
-  return serve(config);
+  return serve(config, fault_file);
 }
 
 }  // namespace
@@ -164,6 +182,7 @@ int main(int argc, char** argv) {
   }
   std::optional<std::string> file;
   std::optional<std::string> client_file;
+  std::string fault_file;
   std::vector<std::string> overrides;
   CLI::App app{"A schema registry with Confluent's REST API. It keeps its state in a Kafka topic",
                "schema-registry-start"};
@@ -173,6 +192,7 @@ int main(int argc, char** argv) {
       ->allow_extra_args(false);
   app.add_option("--command-config", client_file,
                  "a file of client properties, for a broker with TLS or SASL");
+  app.add_option("--fault-file", fault_file)->group("");  // only for the grader
   app.footer(
       "With -daemon as the first argument, it runs in the background until schema-registry-stop.");
   CLI11_PARSE(app, argc, argv);
@@ -181,7 +201,7 @@ int main(int argc, char** argv) {
     std::signal(signal, [](int /*signal*/) { std::_Exit(0); });
   }
   spdlog::set_pattern("[%Y-%m-%d %H:%M:%S,%e] %l %v");
-  const auto ended = kraftlab::schemas::run(file, overrides, client_file);
+  const auto ended = kraftlab::schemas::run(file, overrides, client_file, fault_file);
   if (!ended) {
     fmt::print(stderr, "schema-registry: {}\n", ended.error());
   }

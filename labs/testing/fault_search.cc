@@ -143,7 +143,7 @@ class Planner {
     // The other writes of its poll succeed. Only a program that is restarted may give up its retries.
     add(fmt::format("error INVALID_RECORD Produce of {} at record {}{}{}", topic,
                     number_of(records.front()), kafka::one_partition_words,
-                    is_killable ? fmt::format(" times {}", rejected_tries) : ""),
+                    is_killable ? fmt::format(" times {}", few_rejected_tries) : ""),
         fmt::format("The broker rejected the first write to {} with INVALID_RECORD.", topic));
     add_error("INVALID_RECORD", request, "a write to " + topic);
     add_error("INVALID_RECORD", request, "a write to " + topic, late_error_ms);

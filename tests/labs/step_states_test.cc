@@ -132,9 +132,19 @@ INSTANTIATE_TEST_SUITE_P(Labs, LabSteps, testing::ValuesIn(lab_ids()),
 
 TEST(Steps, ATickDoesNotWaitForTheNextStepToTimeOut) {
   EXPECT_EQ(steps_done_during("16", "step_2"), 2);
-  EXPECT_EQ(steps_done_during("17", "step_2"), 2);
   EXPECT_EQ(steps_done_during("26", "step_2"), 2);
   EXPECT_EQ(steps_done_during("28", "step_3"), 3);
+}
+
+TEST(Steps, AStepIsTickedOnlyAfterTheProbeThatTestsIt) {
+  EXPECT_EQ(ticks_after("17", {"wrong_auto_commit_without_report"}), "+..");
+  EXPECT_LT(steps_done_during("17", "wrong_auto_commit_without_report"), 2);
+
+  const Model whole = model_of(stored_run("17", "step_2"));
+  EXPECT_EQ(actions_of<action::BeginProbe>(whole).size(), 2);
+  const Verdict unprobed = judge(before_error_probe(whole).value_or(whole), "run");
+  EXPECT_EQ(check_results(steps_of_lab("17"), unprobed)["17.5"].state, CheckState::Met);
+  EXPECT_EQ(check_results(steps_of_lab("17"), unprobed)["17.6"].state, CheckState::NotReached);
 }
 
 TEST(Steps, AStepStaysOpenIfItsTextIsNotMet) {

@@ -58,7 +58,7 @@ std::vector<std::string> broker_faults(const Task& task, const Stage& stage) {
   const std::string cycle =
       fmt::format("reading {} writing {}", names_of(task.inputs), names_of(task.outputs));
   const std::string held =
-      fmt::format("Produce of {} at request 1 after 6000 ms", *written.begin());
+      fmt::format("Produce of {} at request 1 after {} ms", *written.begin(), hold_ms);
   std::vector<std::string> faults;
   if (stage.faults.contains("crash")) {
     faults.push_back("crash " + cycle + ",*");
@@ -220,7 +220,8 @@ std::string in_one_partition(const Task& task, const Model& model, const Wave& w
   rejectable.erase("");
   rejectable.erase(last);
   return fmt::format("{}{} times {}", kafka::one_partition_words,
-                     last.empty() || rejectable.empty() ? "" : " except " + last, rejected_tries);
+                     last.empty() || rejectable.empty() ? "" : " except " + last,
+                     few_rejected_tries);
 }
 
 // `reject` fails all writes of a poll at once, so a service's last wave has a rejection of one

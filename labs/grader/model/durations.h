@@ -9,7 +9,13 @@ namespace kraftlab {
 inline constexpr int32_t timer_pause_ms = 5200;
 inline constexpr int64_t timer_pause_us = int64_t{timer_pause_ms} * 1000;
 
-// A rejected write fails so often in a row, so a program that gives up after a few tries does so.
-inline constexpr int rejected_tries = 5;
+// How long the broker holds a response. It outlasts that timer in every phase, and flush(5). The labs'
+// texts state this bound, because a longer timer or timeout can still pass.
+inline constexpr int32_t hold_ms = 6000;
+
+// A rejected write fails so often in a row. Spring's error handler skips a record after ten attempts.
+inline constexpr int rejected_tries = 12;
+// Of declarative labs, and of the fault search, whose users select faults by names with this number.
+inline constexpr int few_rejected_tries = 5;
 
 }  // namespace kraftlab

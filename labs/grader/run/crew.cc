@@ -103,6 +103,12 @@ class Crew {
            std::ranges::all_of(programs_.members(), [](const Member& one) { return one.start.exit_code != 0; });
   }
 
+  // Only the margin for a surplus record is left before the next round.
+  bool is_probe_due() const {
+    return phases_.awaits_probe &&
+           (phases_.outcome == Outcome::Pass || phases_.probe_after_idle_ms == 0);
+  }
+
   Result<bool> goes_on() {
     if (!std::ranges::all_of(programs_.members(), &Member::ended)) {
       last_sign_ = steady_clock::now();
@@ -111,9 +117,13 @@ class Crew {
     if (plan_.in_turn) {
       return start_next();
     }
+    if (is_probe_due()) {
+      return true;
+    }
     const auto patience = is_abandoned() ? last_cue_max : done_.empty() ? first_cue_max : cue_max;
-    const bool is_probed = phases_.awaits_probe && !done_.empty();  // its next round restarts one
-    return (plan_.cue != nullptr || is_probed) && looked_ - last_sign_ < patience;
+    // A round of the probe follows an exit, too. Only a look after that exit can tell whether one is due.
+    const bool may_be_probed = phases_.awaits_probe || looked_ < last_sign_;
+    return (plan_.cue != nullptr || may_be_probed) && looked_ - last_sign_ < patience;
   }
 
   // In turn. False: there is no more act.
@@ -160,6 +170,7 @@ class Crew {
     phases_.has_several_sources = watch_.has_nodes() || plan_.fixtures_record;
     TRY(follow_cue(standing.probe.due));
     phases_.awaits_probe = !standing.probe.next_round.empty();
+    phases_.probe_after_idle_ms = standing.probe.after_idle_ms;
     const Phases::Next next = phases_.decide(
         model, standing.outcome,
         {realtime_us(), (now - began_) / milliseconds(1), monitor_.idle_ms(), -milliseconds_since(deadline())});
@@ -169,7 +180,13 @@ class Crew {
     if (next == Phases::Next::Probe) {
       announce(plan_.program,
                msg("last check: the broker will reject a write. Your program may exit with that error"));
+      for (const Action& due : standing.probe.next_round) {
+        done_.erase(to_text(due));  // the cue may have restarted that program, too
+      }
       return follow_cue(standing.probe.next_round);
+    }
+    if (is_probe_due()) {
+      next_look_ = std::min(next_look_, steady_clock::now() + look_interval);
     }
     if (next != Phases::Next::GoOn) {
       why_over_ = next == Phases::Next::StopIdle ? &Start::idle : &Start::stopped;

@@ -104,7 +104,10 @@ Result<StartedProxy> start_proxy(const KafkaEngine& engine, const ProxyPlan& pla
   if (!plan.faults.empty()) {
     command.arguments.push_back("--faults");
     command.arguments.push_back(fmt::format("{}", fmt::join(plan.faults, "; ")));
-    command.arguments.push_back("--faults-path=" + (plan.evidence.parent_path() / "faults").string());
+  }
+  // The error probe adds faults to a graded run that has planned none.
+  if (const auto more = plan.evidence.parent_path() / "faults"; std::filesystem::exists(more)) {
+    command.arguments.push_back("--faults-path=" + more.string());
   }
   auto process = TRY(Process::start(command));
   const bool ready =

@@ -69,7 +69,11 @@ Phases::Next Phases::decide(const Model& model, Outcome now, const Times& times)
       (now == Outcome::Pass && !programs_exit && steady_ms >= pass_margin_ms)) {
     return now == Outcome::Pass && awaits_probe ? Next::Probe : Next::StopDecided;
   }
-  if (idle_limit_ms == 0 || times.idle_ms <= idle_limit_ms) {
+  if (probe_after_idle_ms && times.idle_ms >= std::max(*probe_after_idle_ms, pass_margin_ms)) {
+    return Next::Probe;
+  }
+  if (idle_limit_ms == 0 || times.idle_ms <= idle_limit_ms ||
+      (now == Outcome::Pass && awaits_probe)) {
     return Next::GoOn;
   }
   if (!model.run.services.empty() && find_deed<action::KillNode>(model) != nullptr &&

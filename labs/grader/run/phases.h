@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "labs/grader/model/model.h"
 #include "labs/grader/verdict/verdict.h"
@@ -29,7 +30,8 @@ struct Phases {
   // Nodes, tables and files are read in turn, so a look may see an effect without its cause.
   bool has_several_sources = false;
   bool awaits_probe = false;
-  int64_t idle_limit_ms = 0;  // 0: none
+  std::optional<int64_t> probe_after_idle_ms = {};  // none: only when all rules pass
+  int64_t idle_limit_ms = 0;                        // 0: none
   Outcome outcome = Outcome::Inconclusive;
   int64_t outcome_since_ms = 0;
 };

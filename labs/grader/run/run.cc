@@ -37,12 +37,18 @@ namespace fs = std::filesystem;
 
 constexpr int port_tries = 5;
 
+// The error probe adds its faults during the run.
+bool takes_faults(const RunData& data) {
+  const LabCode* lab = find_lab(data.lab);
+  return !data.faults.empty() || (lab != nullptr && lab->error_probe != nullptr);
+}
+
 std::string properties(const fs::path& folder, const RunData& data, const std::string& listeners,
                        uint16_t controller_port) {
-  const std::string faults = fmt::format("{}", fmt::join(data.faults, "; "));
-  std::string more = faults.empty() ? ""
-                                    : fmt::format("kraftlab.faults={}\nkraftlab.faults.path={}\n",
-                                                  faults, (folder / "faults").string());
+  std::string more = takes_faults(data)
+                         ? fmt::format("kraftlab.faults={}\nkraftlab.faults.path={}\n",
+                                       fmt::join(data.faults, "; "), (folder / "faults").string())
+                         : "";
   for (const auto& [name, value] : data.broker) {
     more += fmt::format("{}={}\n", name, value);
   }
@@ -164,7 +170,8 @@ Result<std::optional<Process>> add_registry(ProgramPlan& program, const RunPlan&
   auto registry = TRY(start_registry({.dist = plan.dist,
                                       .folder = program.evidence.parent_path(),
                                       .bootstrap = bootstrap,
-                                      .client_id = kafka::evidence::registry_client_id}));
+                                      .client_id = kafka::evidence::registry_client_id,
+                                      .takes_faults = true}));
   TRY(produce_lines(bootstrap, {.name = "_schemas", .keyed = true, .in_base64 = true}, data.schemas));
   program.environment["SCHEMA_REGISTRY_URL"] = registry.url;
   return std::move(registry.process);

@@ -57,8 +57,13 @@ size_t steps_of(const Model& model) {
   const auto spoiled = std::ranges::count_if(model.exchanges, [](const Exchange& one) {
     return one.fault.is(FaultAction::Error) || one.fault.is(FaultAction::Reject);
   });
-  return deliveries.size() + commits.size() + connected + static_cast<size_t>(appended + spoiled) +
-         model.changes.size() + deeds.size();
+  // The time to react to a held response begins when it leaves, however rarely the grader looks.
+  const auto released = std::ranges::count_if(model.requests, [&](const Fact& one) {
+    return one.answered_us > one.handled_us &&
+           model.exchanges.at(one.frame - 1).fault.plan().after_ms > 0;
+  });
+  return deliveries.size() + commits.size() + connected + model.changes.size() + deeds.size() +
+         static_cast<size_t>(appended + spoiled + released);
 }
 
 // A delayed response is recorded when it is ready, and gets its true time only when it leaves. Of a

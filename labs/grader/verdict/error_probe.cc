@@ -72,24 +72,6 @@ Action send_probe_inputs(const ErrorProbe& probe, const RunData& run,
                                                  run.list(inputs[1].list).at(0)});
 }
 
-// Such a commit is not from the timer of a client's automatic commits.
-bool commits_promptly(const Model& model) {
-  constexpr int64_t prompt_us = 4'000'000;
-  return std::ranges::any_of(model.commits, [&](const Commit& commit) {
-    const auto first = std::ranges::find_if(model.requests, [&](const Fact& request) {
-      return request.by_program() && request.incarnation == commit.incarnation;
-    });
-    return commit.by_program() &&
-           (commit.transaction >= 0 || commit.arrived_us < first->arrived_us + prompt_us);
-  });
-}
-
-// If a timer may be committing, the first error comes only after that timer has fired. Other programs
-// are spared the wait.
-std::string delay_of_round(const Model& model, size_t round) {
-  return round > 0 || commits_promptly(model) ? "" : fmt::format(" after {} ms", timer_pause_ms);
-}
-
 Model model_before(const Model& model, const Deed& deed) {
   History history = static_cast<const History&>(model);
   history.exchanges.resize(deed.after_frame);
@@ -140,6 +122,10 @@ class ProbeRun {
 
   [[nodiscard]] const std::vector<ProbeRound>& rounds() const { return rounds_; }
 
+  [[nodiscard]] bool has_next_round() const {
+    return rounds_.size() < probe_.outputs.size() && probe_.outputs.at(rounds_.size()) != nullptr;
+  }
+
   [[nodiscard]] std::vector<ProbeInput> next_inputs() const {
     const bool has_rejected_second = !rounds_.empty() && rounds_[0].rejected != nullptr &&
                                      rounds_[0].rejected->topic != probe_.outputs[0];
@@ -147,10 +133,16 @@ class ProbeRun {
     return opening_inputs(probe_, model_.run, rounds_.size(), first);
   }
 
-  // A start that has exited in this round; null: none has.
+  // The start whose write this round has rejected, if it has exited. Else null.
   [[nodiscard]] const Incarnation* exited() const {
+    const ProbeRound& round = rounds_.back();
+    if (round.rejected == nullptr) {
+      return nullptr;
+    }
+    const int sender = round.rejected->incarnation;  // if that is not known, any start may be it
     const auto found = std::ranges::find_if(model_.incarnations, [&](const Incarnation& one) {
-      return one.is == ProgramState::Is::Ended && one.ended_us > rounds_.back().begin->time_us;
+      return one.is == ProgramState::Is::Ended && one.ended_us > round.begin->time_us &&
+             (sender < 0 || &one - model_.incarnations.data() == sender);
     });
     return found != model_.incarnations.end() ? &*found : nullptr;
   }
@@ -174,7 +166,47 @@ class ProbeRun {
     return skipped || is_restarted ? skipped : spoiled_output(expected);
   }
 
+  // For a run that has ended before the service stored the round's results or exited.
+  [[nodiscard]] Finding missing_reaction(const Message& expected) const {
+    const ProbeRound& round = rounds_.back();
+    if (round.rejected == nullptr) {
+      Finding finding =
+          fail_with({.expected = msg("the program handles new records until the grader stops it"),
+                     .saw = msg("more input arrived, but no request carried its result to {}",
+                                round.inputs[0].output),
+                     .advice = msg("keep polling and handling records until SIGTERM comes")});
+      finding.headline = msg("the program stopped working before the end of the run");
+      return finding;
+    }
+    Record rejected = *round.rejected;
+    if (is_backing_off()) {
+      return not_reached(expected, msg("the program was waiting to send a rejected record again "
+                                       "when the run ended. Use shorter pauses between the tries"));
+    }
+    Finding finding = fail_with(
+        {.expected = expected,
+         .saw = msg("after frame {}, the program kept running, but did not store its results in {}",
+                    rejected.frame, rejected.topic)});
+    finding.headline = msg("the program was stuck after a rejected write");
+    rejected.is_rejected = true;
+    diagnose_rejection(model_, rejected, finding);
+    return finding;
+  }
+
  private:
+  // The broker has rejected every try so far, and the pause between them has grown so long that the
+  // next pause may outlast the lab's limit for a program without progress.
+  [[nodiscard]] bool is_backing_off() const {
+    constexpr int64_t long_pause_us = 2'000'000;
+    const Record& first = *rounds_.back().rejected;
+    std::vector<Record> tries = model_.sent(first.topic);
+    std::erase_if(tries, [&](const Record& one) {
+      return one.frame < first.frame || one.value != first.value;
+    });
+    return tries.size() > 1 && tries.back().is_dropped &&
+           tries.back().arrived_us - tries[tries.size() - 2].answered_us >= long_pause_us;
+  }
+
   // After a restart, a rejection may hit a result of the round before. In runs without second
   // inputs, such a result may depend on state that the restart has lost.
   [[nodiscard]] std::span<const ProbeRound> judged_rounds() const {
@@ -250,7 +282,7 @@ ProbeActions probe_actions(const ErrorProbe& probe, const Model& model) {
       write != nullptr && write->answered_us != 0) {
     actions.due.push_back(send_probe_input(probe, probe_list("input", (2 * next) - 1)));
   }
-  if (next < probe.outputs.size() && probe.outputs.at(next) != nullptr) {
+  if (run.has_next_round()) {
     const std::vector<ProbeInput> inputs = run.next_inputs();
     const auto outputs = std::span(inputs).first(next == 0 ? inputs.size() : 1) |
                          std::views::transform(&ProbeInput::output);
@@ -258,8 +290,8 @@ ProbeActions probe_actions(const ErrorProbe& probe, const Model& model) {
         action::BeginProbe{fmt::format("write to {}", fmt::join(outputs, " or "))},
         action::AddFault{fmt::format("error {} Produce of {} at request 1{}{} times {}",
                                      kafka::name(kafka::rejection_error), fmt::join(outputs, ","),
-                                     delay_of_round(model, next), kafka::one_partition_words,
-                                     rejected_tries)},
+                                     next == 0 ? fmt::format(" after {} ms", hold_ms) : "",
+                                     kafka::one_partition_words, rejected_tries)},
         send_probe_inputs(probe, model.run, inputs)};
     if (const Incarnation* exited = next > 0 ? run.exited() : nullptr) {
       actions.next_round.emplace_back(action::RestartProgram{exited->program});
@@ -283,9 +315,25 @@ std::optional<Finding> check_error_probe(const ErrorProbe& probe, const Model& m
       return failure;
     }
   }
-  const auto failure = run.failure(expected);
-  const bool has_exited = run.rounds().back().rejected != nullptr && run.exited() != nullptr;
-  return failure || model.end || run.is_stored() || has_exited ? failure : not_reached(expected);
+  const bool has_begun = !run.rounds().empty();
+  if (auto failure = has_begun ? run.failure(expected) : std::nullopt) {
+    return failure;
+  }
+  const bool awaits_reaction = has_begun && !run.is_stored() && run.exited() == nullptr;
+  if (!model.end) {
+    return awaits_reaction ? std::optional(not_reached(expected)) : std::nullopt;
+  }
+  if (model.run.lab_version < probe.demands_reaction_from_version) {
+    return std::nullopt;
+  }
+  if (awaits_reaction) {
+    return run.missing_reaction(expected);
+  }
+  if (run.has_next_round() ||
+      std::ranges::count(run.rounds(), nullptr, &ProbeRound::rejected) > 0) {
+    return not_reached(expected, msg("the run ended before the grader had rejected each write"));
+  }
+  return std::nullopt;
 }
 
 }  // namespace kraftlab

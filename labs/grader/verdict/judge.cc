@@ -3,6 +3,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "labs/grader/model/durations.h"
 #include "labs/grader/verdict/disturbances.h"
 #include "labs/grader/verdict/ending.h"
 #include "labs/grader/verdict/error_probe.h"
@@ -93,10 +94,10 @@ void note_failed_start(const History& history, Verdict& verdict) {
 Finding finding_of(const LabCode& lab, const Rule& rule, const Model& model,
                    const std::optional<Model>& before_probe) {
   try {
-    if (!before_probe || lab.error_probe == nullptr || &rule == &lab.rules.back()) {
+    if (lab.error_probe == nullptr || &rule == &lab.rules.back()) {
       return rule.check(model);  // the last rule is about the scope, which the probe keeps, too
     }
-    const Finding finding = rule.check(*before_probe);
+    const Finding finding = rule.check(before_probe ? *before_probe : model);
     return finding.outcome == Outcome::Pass && rule.id == lab.error_probe->rule
                ? check_error_probe(*lab.error_probe, model).value_or(finding)
                : finding;
@@ -141,6 +142,28 @@ void explain_ending(const Model& model, Verdict& verdict) {
   }
 }
 
+// A fault belongs to the step whose rule it tests, so the probe does not wait for a later step's rule.
+// The standing's last finding is that rule's failure.
+void probe_despite_failure(const ErrorProbe& probe, const Model& model, bool has_begun,
+                           Standing& standing) {
+  const auto unreached = std::ranges::find_if(standing.findings, &Finding::is_unreached);
+  const bool is_running =
+      std::ranges::count(model.incarnations, INT64_MAX, &Incarnation::ended_us) > 0;
+  if (!has_begun && (!is_running || unreached != standing.findings.end())) {
+    return;
+  }
+  standing.probe = probe_actions(probe, model);
+  if (unreached != standing.findings.end()) {
+    standing.outcome = Outcome::Inconclusive;
+    standing.awaited = unreached->expected;
+  } else if (standing.probe.next_round.empty()) {
+    standing.outcome = Outcome::Fail;  // the rule is judged up to the probe
+  } else {
+    standing.outcome = Outcome::Inconclusive;
+    standing.probe.after_idle_ms = has_begun || standing.findings.back().final ? 0 : hold_ms;
+  }
+}
+
 }  // namespace
 
 Standing standing_of(const Model& model) {
@@ -156,6 +179,10 @@ Standing standing_of(const Model& model) {
       const bool is_early = !finding.question.empty() && !standing.awaited.empty();
       standing.outcome = finding.final && !is_early ? Outcome::Fail : Outcome::Inconclusive;
       standing.awaited = finding.expected;
+      if (const ErrorProbe* probe = lab->error_probe;
+          probe != nullptr && lab->rules[i].id == probe->later_rule) {
+        probe_despite_failure(*probe, model, before_probe.has_value(), standing);
+      }
       return standing;
     }
     if (finding.is_unreached && standing.awaited.empty()) {

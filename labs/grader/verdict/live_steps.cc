@@ -36,6 +36,9 @@ bool is_step_final(const std::vector<LabStep>& steps, size_t at, const Model& mo
     return false;
   }
   const LabStep& step = steps[at];
+  if (lab->error_probe != nullptr && std::ranges::count(step.checks, lab->error_probe->rule) > 0) {
+    return false;  // the run ends with the probe that tests this step
+  }
   const auto judged = lab->rules.first(standing.findings.size());
   const bool is_failing = standing.findings.back().outcome == Outcome::Fail;
   const bool waits_for_later_step =

@@ -35,6 +35,9 @@ Result<RegistryProcess> start_registry(const RegistryPlan& plan) {
   if (!plan.login.empty()) {
     line.insert(line.end(), {"--command-config", plan.login});
   }
+  if (plan.takes_faults) {
+    line.insert(line.end(), {"--fault-file", plan.folder / registry_fault_file});
+  }
   const std::filesystem::path log = plan.folder / "registry.log";
   auto process = TRY(start_daemon({.arguments = line, .output = log, .lasting = plan.lasting},
                                   plan.folder / "registry.pid"));

@@ -9,6 +9,10 @@
 
 namespace kraftlab {
 
+// In the plan's folder. While its first line is a schema's id, the registry refuses each lookup of that
+// id with HTTP status 403, and adds a line to the file.
+inline constexpr const char* registry_fault_file = "registry-fault";
+
 struct RegistryPlan {
   std::filesystem::path dist;
   std::filesystem::path folder;  // for registry.log and registry.pid
@@ -17,6 +21,7 @@ struct RegistryPlan {
   std::string_view client_id = "schema-registry";
   uint16_t port = 0;  // of 127.0.0.1; 0: any
   bool lasting = false;
+  bool takes_faults = false;  // from registry_fault_file
 };
 
 struct RegistryProcess {

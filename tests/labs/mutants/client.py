@@ -16,6 +16,7 @@ CAUGHT_BY = {
     "acks_0": ["rejection"],
     "acks_1": ["leader-death"],
     "auto_commit": ["slow-response"],
+    "auto_commit_stays_on": ["slow-response"],
     "commit_asynchronously": [],
     "commit_first": ["crash"],
     "idempotence_off": ["lost-response", "exactly-once"],
@@ -212,6 +213,9 @@ class AcceptingFirst(ShareConsumer):
 class Asynchronous(Consumer):
     def commit(self, **named):
         super().commit(**named | {"asynchronous": True})
+
+
+mutant("auto_commit_stays_on", r"\.commit\(")(with_settings(Consumer, {"enable.auto.commit": True}))
 
 
 @mutant("auto_commit", r"\.commit\(|send_offsets")
