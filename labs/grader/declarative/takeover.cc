@@ -27,10 +27,13 @@ std::set<std::string> state_topics(const Task& task, const Model& model) {
   return topics;
 }
 
-void replace_program(const Task& task, const Model& model, std::vector<Action>& due) {
-  for (const std::string& topic : state_topics(task, model)) {
-    due.emplace_back(action::AddFault{
-        fmt::format("delay Fetch of {} at offset 0 after {} ms", topic, timer_pause_ms)});
+// Only the requests before that frame count, so that each look at the run gives the same delays.
+void replace_program(const Task& task, const Model& model, uint64_t before_frame,
+                     std::vector<Action>& due) {
+  const std::vector<RestoredTopic> restored = restored_topics(model, {}, before_frame);
+  for (const std::string& name : state_topics(task, model)) {
+    const auto topic = std::ranges::find(restored, name, &RestoredTopic::name);
+    due.push_back(slow_restore(topic != restored.end() ? *topic : RestoredTopic{name}, hold_ms));
   }
   due.emplace_back(action::ReplaceProgram{1});
 }
@@ -60,7 +63,8 @@ bool has_had_its_turn(const Model& model, const StalledCommit& commit) {
     }
     now_us = request.arrived_us;
     if (is_slow_fetch(model, request)) {
-      end_us = now_us + timer_pause_us + restore_turn_us;
+      const int64_t delay_ms = model.exchanges.at(request.frame - 1).fault.plan().after_ms;
+      end_us = now_us + (delay_ms * 1000) + restore_turn_us;
     } else if (end_us == 0) {  // it may wait before it fetches
       end_us = now_us + timer_pause_us;
     }
@@ -78,14 +82,15 @@ void begin_takeover(const Task& task, const Model& model, std::vector<Action>& d
                           [](const Transaction& one) { return one.began.by_program(); })) {
     due.emplace_back(action::AddFault{"stall EndTxn at request 1"});
   } else {
-    replace_program(task, model, due);
+    replace_program(task, model, UINT64_MAX, due);
   }
 }
 
 bool continue_takeover(const Task& task, const Model& model, std::vector<Action>& due) {
-  if (std::ranges::any_of(model.exchanges,
-                          [](const Exchange& one) { return one.fault.is(FaultAction::Stall); })) {
-    replace_program(task, model, due);
+  const auto stalled = std::ranges::find_if(
+      model.exchanges, [](const Exchange& one) { return one.fault.is(FaultAction::Stall); });
+  if (stalled != model.exchanges.end()) {
+    replace_program(task, model, stalled->frame, due);
   }
   const auto commit = stalled_commit(model);
   const Transaction* old = commit ? transaction_of(model, *commit) : nullptr;

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "labs/grader/model/group_view.h"
@@ -11,52 +10,54 @@
 namespace kraftlab {
 namespace {
 
-// When the sender of that Fetch next joined a group, wrote, or turned to another topic; 0: never.
-int64_t next_work_us(const Model& model, const std::vector<Join>& joins, const Fetch& delivery,
-                     uint64_t before_frame) {
-  int64_t next_us = 0;
-  const auto note = [&](const Fact& fact) {
-    if (fact.incarnation == delivery.incarnation && fact.frame < before_frame &&
-        fact.arrived_us > delivery.answered_us && (next_us == 0 || fact.arrived_us < next_us)) {
-      next_us = fact.arrived_us;
-    }
-  };
-  std::ranges::for_each(joins, note);
-  std::ranges::for_each(model.records, note);
-  for (const Fetch& fetch : model.fetches) {
-    if (fetch.topic != delivery.topic) {
-      note(fetch);
-    }
-  }
-  return next_us;
+// From a delivery until its receiver next wrote a record. Every restore is over by then, however many
+// topics it reads at once, and whatever else the client does in the background. 0: it wrote none.
+int64_t ms_until_write(const Model& model, const Fetch& delivery, uint64_t before_frame) {
+  const auto write = std::ranges::find_if(model.records, [&](const Record& one) {
+    return one.incarnation == delivery.incarnation && one.frame < before_frame &&
+           one.arrived_us > delivery.answered_us;
+  });
+  return write != model.records.end() ? ((write->arrived_us - delivery.answered_us) / 1000) + 1 : 0;
 }
 
 }  // namespace
 
+std::vector<RestoredTopic> restored_topics(const Model& model, const std::set<std::string>& inputs,
+                                           uint64_t before_frame) {
+  std::vector<RestoredTopic> topics;
+  std::set<std::pair<std::string, int>> seen;  // only a start's first delivery of a topic counts
+  for (const Fetch& fetch : model.fetches) {
+    if (fetch.incarnation <= 0 || fetch.frame >= before_frame || !fetch.is_delivery() ||
+        inputs.contains(fetch.topic) || !seen.emplace(fetch.topic, fetch.incarnation).second) {
+      continue;
+    }
+    auto topic = std::ranges::find(topics, fetch.topic, &RestoredTopic::name);
+    if (topic == topics.end()) {
+      topic = topics.insert(topic, {.name = fetch.topic});
+    }
+    // The shortest, because a timeout is part of every pause.
+    if (const int64_t pause_ms = ms_until_write(model, fetch, before_frame);
+        pause_ms > 0 && (topic->timeout_ms == 0 || pause_ms < topic->timeout_ms)) {
+      topic->timeout_ms = pause_ms;
+    }
+  }
+  return topics;
+}
+
+Action slow_restore(const RestoredTopic& topic, int64_t timeout_ms) {
+  constexpr int64_t excess_ms = 200;  // a poll begins before its fetch is sent
+  constexpr int64_t measured_excess_ms = 500;
+  constexpr int64_t delay_ms_max = 10'500;  // below the labs' idle limits
+  const int64_t delay_ms = std::max(timeout_ms + excess_ms, topic.timeout_ms + measured_excess_ms);
+  return action::AddFault{fmt::format("delay Fetch of {} at offset 0 after {} ms", topic.name,
+                                      std::min(delay_ms, delay_ms_max))};
+}
+
 std::vector<Action> slow_restores(const Model& model, const std::set<std::string>& inputs,
                                   uint64_t before_frame) {
-  constexpr int64_t excess_ms = 500;
-  constexpr int64_t delay_ms_max = 10'500;                       // below the labs' idle limits
-  std::map<std::pair<std::string, int>, const Fetch*> restores;  // the first of a topic and a start
-  for (const Fetch& fetch : model.fetches) {
-    if (fetch.incarnation > 0 && fetch.frame < before_frame && fetch.is_delivery() &&
-        !inputs.contains(fetch.topic)) {
-      restores.try_emplace({fetch.topic, fetch.incarnation}, &fetch);
-    }
-  }
-  const std::vector<Join> joins = joins_of(model);
-  std::map<std::string, int64_t> delays_ms;  // the shortest: a timeout is part of every pause
-  for (const auto& [key, fetch] : restores) {
-    if (const int64_t next_us = next_work_us(model, joins, *fetch, before_frame); next_us != 0) {
-      int64_t& delay_ms = delays_ms.try_emplace(fetch->topic, delay_ms_max).first->second;
-      delay_ms = std::min(delay_ms, ((next_us - fetch->answered_us) / 1000) + excess_ms);
-    }
-  }
   std::vector<Action> due;
-  due.reserve(delays_ms.size());
-  for (const auto& [topic, delay_ms] : delays_ms) {
-    due.emplace_back(action::AddFault{
-        fmt::format("delay Fetch of {} at offset 0 after {} ms", topic, delay_ms)});
+  for (const RestoredTopic& topic : restored_topics(model, inputs, before_frame)) {
+    due.push_back(slow_restore(topic, 0));
   }
   return due;
 }
