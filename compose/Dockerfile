@@ -23,7 +23,7 @@ RUN set -eu; \
       cp -r "$TREE" /src/build/kafka; \
       touch /packages; \
     else \
-      cp -r --parents CMakeLists.txt CMakePresets.json broker lab labs protocol compose/image/vendors.txt /src; \
+      cp -r --parents CMakeLists.txt CMakePresets.json broker lab labs notes protocol compose/image/vendors.txt /src; \
       awk '/^[^#]/ && $2 ~ /build|quick/ { print $1 }' labs/packaging/packages.txt >/packages; \
     fi
 

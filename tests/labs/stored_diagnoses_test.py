@@ -1,5 +1,6 @@
 """Judges the stored recordings of real clients. See diagnoses/README.md."""
 
+import os
 import re
 import subprocess
 import tarfile
@@ -8,11 +9,20 @@ from pathlib import Path
 import pytest
 
 from labs.diagnoses.catalog import SCENARIOS
+from labs.diagnoses.meanings import MEANINGS
 from labs.diagnoses.scenario import RECORDINGS, Scenario
+from labs.summaries.totals import recorded_totals, reported_totals
 from support.diagnoses import PROGRAM, report_on
 from support.folders import ROOT
 
 RECORDINGS_BYTES_MAX = 500_000
+CODES_PAGE_BEGINNING = """# The codes of the diagnoses
+
+<!-- Generated from tests/labs/diagnoses by: KRAFTLAB_REWRITE=1 ./lab test -k page_of_codes -->
+
+This page says what each code of [`./lab diagnose`](diagnoses.md) means. Each example is the first sentence of that
+diagnosis for a recording of a real client.
+"""
 
 
 def extract(file: Path, folder: Path) -> None:
@@ -27,8 +37,14 @@ def report_at(recording: str, folder: Path) -> dict:
     return report_on(folder / step)
 
 
+def symptom_table() -> str:
+    manual = (ROOT / "notes/manual/diagnoses.md").read_text()
+    [table] = [table for table in manual.split("\n\n") if table.startswith("| symptom |")]
+    return table
+
+
 @pytest.mark.parametrize("scenario", SCENARIOS, ids=str)
-def test_each_step_has_exactly_its_declared_diagnoses(scenario: Scenario, tmp_path: Path) -> None:
+def test_each_step_has_exactly_its_declared_diagnoses_and_loses_nothing(scenario: Scenario, tmp_path: Path) -> None:
     extract(scenario.archive, tmp_path)
     assert {step.name for step in tmp_path.iterdir()} == set(scenario.steps)
     for step in scenario.steps:
@@ -37,6 +53,10 @@ def test_each_step_has_exactly_its_declared_diagnoses(scenario: Scenario, tmp_pa
         assert scenario.differences(step, report["diagnoses"]) == []
         for one in report["diagnoses"] + report["past"]:
             assert not re.search(r"\b([Ee]ither|probably|seems)\b", one["text"]), "a diagnosis does not guess"
+        reported, recorded = reported_totals(report), recorded_totals(tmp_path / step)
+        assert (reported.client_ids, reported.records) == (recorded.client_ids, recorded.records)
+        assert reported.groups >= recorded.groups
+        assert not re.search(r" -\d| 0 ms|\b1 time\b", " ".join(one["text"] for one in report["clients"]))
 
 
 @pytest.mark.parametrize(
@@ -49,8 +69,10 @@ def test_each_step_has_exactly_its_declared_diagnoses(scenario: Scenario, tmp_pa
         ("fixed_partition.librdkafka/uneven", r"120 records in 12 batches over .* to `orders` \(partition 1 of 3\)"),
         ("open_transaction.librdkafka/read", r"Its lag in `orders` is 1, which is only 1 transaction marker"),
         ("killed_member.librdkafka/waiting", r"Its lag in `orders` is 1\. Partition 0 is committed at 1 \(end 2\)"),
-        ("quiet_partition_in_a_fetch_session.kafka-python/waiting", r"got no record\. It sent no commit"),
-        ("missing_codec.kafkajs/crashed", r"compressed with snappy\. It sent no commit"),
+        ("quiet_partition_in_a_fetch_session.kafka-python/waiting", r"got no record\. [^.]*\. It sent no commit"),
+        ("quiet_partition_in_a_fetch_session.kafka-python/waiting", r"It waits at the end, offset 0"),
+        ("aborted_transaction.librdkafka/read", r"\d records belonged to an aborted transaction"),
+        ("missing_codec.kafkajs/crashed", r"compressed with snappy\..* It sent no commit"),
         ("uneven_and_wasteful_producers.kafka-python/wasteful", r"and 9 more like it It sent 1 record"),
         ("commits_that_wait_for_a_follower.librdkafka/cut", r"commits? got COORDINATOR_NOT_AVAILABLE"),
         ("consumer_of_a_missing_partition.kafka-python/exited", r"last partition is 2\. It never joined a group"),
@@ -78,24 +100,52 @@ def test_a_diagnosis_names_no_cause_without_evidence(recording: str, guess: str,
     assert guess not in found["text"]
 
 
+def test_the_first_advice_after_a_loss_is_the_one_that_prevents_it(tmp_path: Path) -> None:
+    """In the scenario's next step, the same producer has only `acks=all`, and its write is rejected instead of lost."""
+    [found] = report_at("lost_leader.librdkafka/lost", tmp_path)["diagnoses"]
+    assert found["text"].endswith("has the record. To wait for all in-sync replicas, use `acks=all`.")
+
+
 def test_a_group_that_has_caught_up_gets_a_command_that_changes_nothing(tmp_path: Path) -> None:
     [found] = report_at("start_at_the_end.librdkafka/resumed", tmp_path)["diagnoses"]
     assert found["command"] == "kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group billing --describe"
 
 
-def test_the_table_of_errors_can_be_printed() -> None:
-    assert "| `MESSAGE_TOO_LARGE` | " in subprocess.check_output([PROGRAM, "--errors"], text=True)
+def test_the_pages_of_errors_can_be_printed() -> None:
+    pages = [(ROOT / "notes" / name).read_text() for name in ("manual/errors.md", "client_errors.md")]
+    assert subprocess.check_output([PROGRAM, "--errors"], text=True) == "".join(pages)
+
+
+def test_the_page_of_codes_is_current(tmp_path: Path) -> None:
+    def example_of(code: str) -> dict:
+        recording = next(
+            f"{scenario}/{step}"
+            for scenario in SCENARIOS
+            for step, declared in scenario.steps.items()
+            if any(one.fields["code"] == code for one in declared)
+        )
+        return next(one for one in report_at(recording, tmp_path / code)["diagnoses"] if one["code"] == code)
+
+    text = CODES_PAGE_BEGINNING
+    for symptom, codes in re.findall(r"(?m)^\| ([^|]*)\. \| (`.*`) \|$", symptom_table()):
+        text += f"\n## {symptom}\n\n| code | meaning | example |\n| --- | --- | --- |\n"
+        for code in re.findall(r"`(.*?)`", codes):
+            example = example_of(code)
+            note = example["note"].removeprefix("notes/")
+            text += f"| `{code}` | {MEANINGS[code]} [Read on](../{note}). | {example['title']} |\n"
+    page = ROOT / "notes/manual/diagnosis_codes.md"
+    if os.environ.get("KRAFTLAB_REWRITE"):
+        page.write_text(text)
+    assert page.read_text() == text, "To accept it: KRAFTLAB_REWRITE=1 ./lab test -k page_of_codes"
 
 
 def test_each_code_has_a_recording_and_is_in_the_manual() -> None:
     sources = "".join(file.read_text() for file in (ROOT / "labs/grader/diagnoses").rglob("*.cc"))
     values = "".join(re.findall(r"\b(?:code =|Diagnosis\(|Fatal,|Routine,|Contextual,)[^,;]*", sources))
     in_sources = set(re.findall(r'"([a-z-]+)"', values))
-    manual = (ROOT / "notes/manual/diagnoses.md").read_text()
-    [table] = [table for table in manual.split("\n\n") if table.startswith("| symptom |")]
     recorded = {one.fields["code"] for scenario in SCENARIOS for step in scenario.steps.values() for one in step}
     assert in_sources == recorded
-    assert set(re.findall(r"`([a-z-]+)`", table)) == recorded
+    assert set(re.findall(r"`([a-z-]+)`", symptom_table())) == recorded == set(MEANINGS)
 
 
 def test_the_recordings_are_small_and_each_has_a_scenario() -> None:

@@ -184,7 +184,7 @@ class Engine:
             shutil.copy(root / "labs/packaging/packages.txt", context / "labs/packaging")
             arguments = ["--build-arg", "TREE=build/kafka"]
         else:
-            for part in ("CMakeLists.txt", "CMakePresets.json", "lab", "broker", "labs", "protocol"):
+            for part in ("CMakeLists.txt", "CMakePresets.json", "lab", "broker", "labs", "notes", "protocol"):
                 copy = shutil.copytree if (root / part).is_dir() else shutil.copy
                 copy(root / part, context / part)
         self.docker("build", "-t", IMAGE, "-t", RELEASE_IMAGE, "-f", root / "compose/Dockerfile", *arguments, context,

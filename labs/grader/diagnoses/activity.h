@@ -1,35 +1,39 @@
-// What each client of an application did. Administration tools and health checks are left out.
+// What each client did, as typed facts. Nothing is left out because its topic was deleted later.
 #pragma once
 
 #include "labs/grader/diagnoses/traffic.h"
+#include "labs/grader/model/clients/fetched_records.h"
 
 namespace kraftlab::diagnoses {
+
+// Counts by a word of notes/manual/diagnoses.md, such as "pending", or by the name of an error.
+using Outcomes = std::map<std::string_view, int64_t>;
 
 // The connections of a client, from its start to its exit.
 struct ClientRun {
   std::string id;
   Library library = Library::Unknown;
   int64_t opened_us = 0;
-  int64_t closed_us = 0;  // INT64_MAX: it is connected
-  std::map<kafka::ApiKey, int64_t> requests;
-  std::set<std::string> topics;  // that it looked up by name
-  std::string group;             // the latest that it named
-  std::string address;           // that was advertised to it
+  int64_t closed_us = 0;                          // INT64_MAX: it is connected
+  std::map<std::string_view, Outcomes> requests;  // by API
+  const Fact* last = nullptr;
+  const Fact* unanswered = nullptr;  // the last such request that no other fact reports
+  const Exchange* lookup = nullptr;  // its last Metadata request
+  std::set<std::string> topics;      // that it looked up by name, and did not use
+  std::string group;                 // the latest that it named
+  bool is_complete = true;           // no request of it can be missing
   bool has_heartbeats = false;
   bool lists_topics = false;
   bool administers = false;
 
-  int64_t sent(kafka::ApiKey api) const { return all_at(requests, api); }
+  bool has_sent(kafka::ApiKey api) const { return requests.contains(kafka::name(api)); }
 };
 
-struct Fetched {
-  const Fetch* first = nullptr;
-  const Fetch* last = nullptr;
-  const Fetch* delivery = nullptr;
-  std::set<int32_t> asked;
-  int64_t offsets = 0;
-  bool is_upper_bound = false;   // the recording has only the beginning of a long response
-  std::set<int32_t> partitions;  // that returned records
+struct Sent {
+  Writes writes;
+  Bounds records;
+  Outcomes batches;
+  Outcomes in_transactions;  // records that were acknowledged
 };
 
 enum class Role : uint8_t { Unknown, Consumer, Producer };
@@ -39,17 +43,23 @@ struct Activity {
   ClientRun run;
   Role role = Role::Unknown;
   std::string group;
+  bool is_tool = false;           // or a health check
   int64_t opened_us = INT64_MAX;  // of the connections that it used
   int64_t closed_us = 0;
   std::vector<const Member*> members;  // the oldest first
-  std::map<std::string, Fetched> fetched;
-  std::vector<const Commit*> commits;
-  std::map<std::string, Writes> writes;
+  std::map<TopicKey, Fetched> fetched;
+  std::map<TopicKey, Sent> sent;
+  Outcomes commits;                     // requests
+  std::vector<const Commit*> accepted;  // partitions of those that succeeded
 };
 
+// Each request belongs to one. Connected clients come first, and then the newest.
 std::vector<Activity> activities_in(const Traffic& traffic);
 
 // The default client IDs of Java and Python show a client's role.
 Role role_in_name(const std::string& client_id);
+
+// Says that the request got no response, and whether its broker knew the controllers' leader.
+std::string missing_response(const Traffic& traffic, const Fact& request);
 
 }  // namespace kraftlab::diagnoses

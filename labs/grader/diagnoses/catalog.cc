@@ -92,6 +92,9 @@ Diagnoses diagnose(const Traffic& traffic) {
 }
 
 std::string amount(int64_t count, const std::string& noun) {
+  if (count == 1 && noun == "time") {
+    return "once";
+  }
   return fmt::format("{} {}{}", fmt::group_digits(count), noun,
                      count == 1             ? ""
                      : noun.ends_with("ch") ? "es"
@@ -114,8 +117,9 @@ std::string list_of(const std::vector<std::string>& names) {
 }
 
 std::string duration(int64_t span_us) {
-  return span_us < second_us ? fmt::format("{} ms", span_us / 1000)
-                             : fmt::format("{:.1f} s", static_cast<double>(span_us) / second_us);
+  return span_us < 1000        ? "less than 1 ms"
+         : span_us < second_us ? fmt::format("{} ms", span_us / 1000)
+                               : fmt::format("{:.1f} s", static_cast<double>(span_us) / second_us);
 }
 
 std::string clock_time(int64_t time_us) {

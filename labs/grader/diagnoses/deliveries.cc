@@ -8,22 +8,14 @@
 namespace kraftlab::diagnoses {
 namespace {
 
-// Returns null if the write's transaction has no recorded end.
-const TransactionBoundary* end_of_transaction(const Traffic& traffic, const Write& write) {
-  const auto& boundaries = all_at(traffic.transactions, write.transactional_id);
-  const auto next = boundaries.upper_bound(write.frame);
-  return next != boundaries.end() ? &next->second : nullptr;
-}
-
 // By its producer, by a successor, or by its timeout.
 bool has_transaction_ended(const Traffic& traffic, const Write& first) {
-  if (end_of_transaction(traffic, first) != nullptr) {
+  if (traffic.end_of(first) != Transaction::End::Open) {
     return true;
   }
-  for (const auto& [frame, boundary] :
-       all_at(traffic.transactions, first.transactional_id) | std::views::reverse) {
-    if (boundary.kind == TransactionBoundary::Kind::Init) {
-      return traffic.age_us(first) / 1000 > boundary.timeout_ms;
+  for (const ProducerInit& init : traffic.model.producer_inits | std::views::reverse) {
+    if (init.error == 0 && init.transactional_id == first.transactional_id) {
+      return traffic.age_us(first) / 1000 > init.timeout_ms;
     }
   }
   return false;
@@ -82,11 +74,10 @@ std::optional<Diagnosis> aborted_records(const Reader& reader) {
   const Fetch* fetch = nullptr;
   bool has_others = false;
   for (const Write& write : all_at(traffic.writes, reader.topic)) {
-    const TransactionBoundary* end = end_of_transaction(traffic, write);
     if (write.transactional_id.empty() || write.arrived_us < traffic.recording.from_us ||
-        (end != nullptr ? end->kind == TransactionBoundary::Kind::Commit
-                        : !has_transaction_ended(traffic, write))) {
-      has_others = true;
+        traffic.end_of(write) == Transaction::End::Committed ||
+        !has_transaction_ended(traffic, write)) {
+      has_others = has_others || write.took_effect();
     } else if (fetch == nullptr) {
       aborted = &write;
       fetch = delivery_of(reader, write);

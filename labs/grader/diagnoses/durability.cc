@@ -229,8 +229,7 @@ std::optional<Diagnosis> acknowledged_then_lost(const Traffic& traffic, const Wr
           "Node {} acknowledged offset {} of partition {}, but the next leader did not have it.{} "
           "{}",
           shown->node, shown->offset, shown->partition, truncation,
-          shown->acks == 1 ? "With `acks=1`, the leader responds before a follower has the record. "
-                             "Give the topic `min.insync.replicas=2`."
+          shown->acks == 1 ? "With `acks=1`, the leader responds before a follower has the record."
                            : "The producer used `acks=all`, which waits only for the replicas that "
                              "are in sync at that time.")
       .with(shown->acks == 1 ? Remedy::AcksAll : Remedy::None)

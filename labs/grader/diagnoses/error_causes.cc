@@ -157,17 +157,19 @@ void explain_join(const Traffic& traffic, const Failure& failure, Diagnosis& one
 void explain_fencing(const Traffic& traffic, const Failure& failure, Diagnosis& one) {
   const std::string& id = failure.status.transactional_id;
   const Fact& failed = failure.requests.front();
-  const TransactionBoundary* init = nullptr;
+  const ProducerInit* init = nullptr;
   bool has_rival = false;
-  int64_t boundary_us = 0;
-  for (const auto& [frame, boundary] : all_at(traffic.transactions, id)) {
-    if (frame < failed.frame) {
-      boundary_us = boundary.arrived_us;
-      if (boundary.kind == TransactionBoundary::Kind::Init) {
-        has_rival = init != nullptr && init->connection != boundary.connection &&
-                    traffic.connection(*init).closed_us > failed.arrived_us;
-        init = &boundary;
-      }
+  for (const ProducerInit& next : traffic.model.producer_inits) {
+    if (next.error == 0 && next.transactional_id == id && next.frame < failed.frame) {
+      has_rival = init != nullptr && init->connection != next.connection &&
+                  traffic.connection(*init).closed_us > failed.arrived_us;
+      init = &next;
+    }
+  }
+  int64_t boundary_us = init != nullptr ? init->arrived_us : 0;
+  for (const Transaction& earlier : traffic.model.transactions) {
+    if (earlier.transactional_id == id && earlier.ended.frame < failed.frame) {
+      boundary_us = std::max(boundary_us, earlier.ended.arrived_us);
     }
   }
   if (has_rival) {
@@ -192,16 +194,16 @@ void explain_fencing(const Traffic& traffic, const Failure& failure, Diagnosis& 
 
 // The success of the producer that fenced it is no recovery, so only a new start counts.
 bool has_committed_after_restart(const Traffic& traffic, const Failure& failure) {
-  bool has_restarted = false;
-  for (const auto& [frame, boundary] :
-       all_at(traffic.transactions, failure.status.transactional_id)) {
-    if (has_restarted && boundary.kind == TransactionBoundary::Kind::Commit) {
-      return true;
-    }
-    has_restarted = has_restarted || (frame > failure.last().frame &&
-                                      boundary.kind == TransactionBoundary::Kind::Init);
-  }
-  return false;
+  const std::string& id = failure.status.transactional_id;
+  const auto& inits = traffic.model.producer_inits;
+  const auto restart = std::ranges::find_if(inits, [&](const ProducerInit& init) {
+    return init.error == 0 && init.transactional_id == id && init.frame > failure.last().frame;
+  });
+  return restart != inits.end() &&
+         std::ranges::any_of(traffic.model.transactions, [&](const Transaction& one) {
+           return one.end == Transaction::End::Committed && one.transactional_id == id &&
+                  one.ended.frame > restart->frame;
+         });
 }
 
 void explain_missing_partition(const Traffic& traffic, const Failure& failure, Diagnosis& one) {

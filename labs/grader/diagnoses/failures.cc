@@ -33,11 +33,7 @@ class FailureLog {
       }
       return;
     }
-    const auto is_notable = [](const Status& one) {
-      return one.error != ErrorCode::None || one.throttle_ms > 0;
-    };
-    if (!failed_apis_.contains(api) &&
-        std::ranges::none_of(statuses_in(header, *exchange.response), is_notable)) {
+    if (!failed_apis_.contains(api) && traffic_.errors[exchange.frame - 1] == 0) {
       return;
     }
     Status whole;  // for failures without a subject

@@ -1,40 +1,35 @@
+// Offsets come from the brokers. The recording stands in for those that did not respond.
 #include <algorithm>
 #include <ranges>
 
-#include "labs/grader/diagnoses/reader.h"
 #include "labs/grader/diagnoses/summaries.h"
+#include "protocol/api/47_offset_delete.h"
 
 namespace kraftlab::diagnoses {
 namespace {
 
 // For each partition, the offset that was noted with the latest time.
-struct LatestOffsets : std::map<Place, std::pair<int64_t, int64_t>> {
+struct LatestOffsets {
+  std::map<Place, std::pair<int64_t, int64_t>> noted;
+
   void note(const Place& place, int64_t time_us, int64_t offset) {
-    (*this)[place] = std::max((*this)[place], {time_us, offset});
+    noted[place] = std::max(noted[place], {time_us, offset});
+  }
+  // A request that was not examined may have replaced an older offset.
+  std::map<Place, int64_t> current(const Traffic& traffic) const {
+    std::map<Place, int64_t> offsets;
+    for (const auto& [place, latest] : noted) {
+      if (latest.first >= traffic.recording.from_us && !traffic.model.full &&
+          !traffic.is_before_deletion(place.first, latest.first)) {
+        offsets[place] = latest.second;
+      }
+    }
+    return offsets;
   }
 };
 
-LatestOffsets high_watermarks(const Traffic& traffic) {
-  LatestOffsets ends;
-  for (const auto& [place, state] : traffic.partition_states) {
-    if (const auto log = state.logs.find(state.leader); log != state.logs.end()) {
-      ends.note(place, log->second.first, log->second.second.high_watermark);
-    }
-  }
-  for (const Write& write : std::views::values(traffic.writes) | std::views::join) {
-    if (write.offset >= 0) {
-      ends.note({write.topic, write.partition}, write.arrived_us, write.offset + write.count);
-    }
-  }
-  for (const Fetch& fetch : traffic.model.fetches) {
-    if (fetch.error == 0 && fetch.high_watermark >= 0) {
-      ends.note({fetch.topic, fetch.partition}, fetch.handled_us, fetch.high_watermark);
-    }
-  }
-  return ends;
-}
-
-LatestOffsets committed_offsets(const Traffic& traffic, const std::string& group) {
+// -1: the group has no offset there.
+std::map<Place, int64_t> recorded_commits(const Traffic& traffic, const std::string& group) {
   LatestOffsets offsets;
   for (const auto& [topic, readers] : traffic.readings) {
     for (const Reading& reading : std::views::values(all_at(readers, group)) | std::views::join) {
@@ -47,80 +42,154 @@ LatestOffsets committed_offsets(const Traffic& traffic, const std::string& group
       offsets.note({commit.topic, commit.partition}, commit.handled_us, commit.offset);
     }
   }
-  std::erase_if(offsets, [&](const auto& one) {
-    return traffic.is_before_deletion(one.first.first, one.second.first) ||
-           one.second.first < all_at(traffic.deleted_groups_us, group);
-  });
-  return offsets;
+  for (const AdminChange& change : traffic.model.changes) {
+    const auto request = request_in<kafka::OffsetDeleteRequest>(traffic.exchange(change));
+    const auto response = request && request->group_id == group
+                              ? response_in<kafka::OffsetDeleteResponse>(traffic.exchange(change))
+                              : std::nullopt;
+    for (const auto& topic : response.value_or(kafka::OffsetDeleteResponse{}).topics) {
+      for (const auto& partition : topic.partitions) {
+        offsets.note({topic.name, partition.partition_index},
+                     partition.error_code == 0 ? change.handled_us : 0, -1);
+      }
+    }
+  }
+  for (const Place& place : std::views::keys(offsets.noted)) {
+    offsets.note(place, all_at(traffic.deleted_groups_us, group), -1);
+  }
+  return offsets.current(traffic);
 }
 
-// The offsets in that range that no write has taken. Returns 0 unless transactions explain them all.
+// Returns 0 unless the transactions that ended in that range explain all offsets without a write.
 int64_t markers_in(const Traffic& traffic, const Place& place, int64_t from, int64_t to) {
-  int64_t markers = to - from;
-  int64_t transactional = 0;
+  if (traffic.model.transactions.empty()) {
+    return 0;
+  }
+  int64_t unexplained = to - from;
+  std::set<int> ended;
   for (const Write& write : all_at(traffic.writes, place.first)) {
     const int64_t end = write.offset + write.count;
     if (write.partition == place.second && write.offset >= 0 && end >= from) {
-      markers -= std::max<int64_t>(0, std::min(end, to) - std::max(write.offset, from));
-      transactional += write.transactional_id.empty() ? 0 : 1;
+      unexplained -= std::max<int64_t>(0, std::min(end, to) - std::max(write.offset, from));
+      if (end < to && traffic.end_of(write) != Transaction::End::Open) {
+        ended.insert(write.transaction);
+      }
     }
   }
-  return markers <= transactional && (traffic.recording.is_whole || to - from == 1) ? markers : 0;
+  return unexplained == std::ssize(ended) ? unexplained : 0;
 }
 
-void add_lag(const Traffic& traffic, const std::string& topic, const LatestOffsets& offsets,
-             const LatestOffsets& ends, Summary& out) {
-  int64_t lag = 0;
-  int64_t markers = 0;
-  bool has_commit = false;
-  std::vector<std::string> behind;
-  for (int32_t partition = 0; partition < traffic.partition_count(topic); ++partition) {
-    const Place place(topic, partition);
-    const int64_t committed = offsets.contains(place) ? offsets.at(place).second : -1;
-    const auto [time_us, end] = all_at(ends, place);
-    has_commit = has_commit || committed >= 0;
-    if (end > std::max<int64_t>(committed, 0) && !traffic.is_before_deletion(topic, time_us)) {
-      lag += committed >= 0 ? end - committed : 0;
-      markers += committed >= 0 ? markers_in(traffic, place, committed, end) : 0;
-      behind.push_back(
-          committed < 0 ? fmt::format("{} has no commit (end {})", partition, end)
-                        : fmt::format("{} is committed at {} (end {})", partition, committed, end));
+struct GroupWriter {
+  const Traffic& traffic;
+  const std::map<Place, int64_t>& ends;
+  bool is_from_broker;
+  std::map<Place, int64_t> offsets;
+
+  Summary lag_in(const std::string& topic) const {
+    Summary out{{{"topic", topic}, {"partitions", nlohmann::json::array()}}};
+    Bounds lag{.has_high = traffic.partition_count(topic) > 0};
+    int64_t markers = 0;
+    std::vector<std::string> behind;
+    for (int32_t partition = 0; partition < traffic.partition_count(topic); ++partition) {
+      const Place place(topic, partition);
+      const int64_t committed = offsets.contains(place) ? offsets.at(place) : -1;
+      const int64_t end = ends.contains(place) ? ends.at(place) : -1;
+      const int64_t start = all_at(traffic.cluster.starts, place);
+      const bool is_known = committed >= 0 && end >= 0;
+      out.facts["partitions"].push_back({{"partition", partition},
+                                         {"committed", or_null(committed >= 0, committed)},
+                                         {"end", or_null(end >= 0, end)},
+                                         {"lag", or_null(is_known, end - committed)}});
+      lag.add(is_known ? std::max<int64_t>(end - committed, 0) : 0);
+      lag.has_high &= is_known || end == start;  // nobody is behind in an empty partition
+      markers += is_known && committed < end ? markers_in(traffic, place, committed, end) : 0;
+      if (end != (committed >= 0 ? committed : start)) {
+        behind.push_back(fmt::format(
+            "{} {} ({}end {})", partition,
+            committed >= 0   ? fmt::format("is committed at {}", committed)
+            : is_from_broker ? "has no commit"
+                             : "has no known commit",
+            start > std::max<int64_t>(committed, 0) ? fmt::format("start {}, ", start) : "",
+            end >= 0 ? std::to_string(end) : "unknown"));
+      }
     }
+    put_bounds(out.facts, "lag", lag);
+    if (const auto& all = all_at(traffic.incarnations, topic); !all.empty() && !all[0].exists()) {
+      out.add("{} was deleted{}.", in_backticks(topic),
+              all.back().exists() ? " and created again" : "");
+    }
+    out.add("Its lag in {} is {}{}.", in_backticks(topic),
+            lag.has_high || lag.low > 0
+                ? fmt::format("{}{}", lag.has_high ? "" : "at least ", fmt::group_digits(lag.low))
+                : "unknown",
+            markers == 0
+                ? ""
+                : (lag.has_high && markers == lag.low ? ", which is only " : ", including ") +
+                      amount(markers, "transaction marker"));
+    if (!behind.empty()) {
+      out.add("Partition {}.", series(behind));
+    }
+    return out;
   }
-  const std::string part = markers == lag ? ", which is only " : ", including ";
-  if (!has_commit) {
-    return out.add("It has no known commit in {}.", in_backticks(topic));
-  }
-  out.add("Its lag in {} is {}{}.", in_backticks(topic), fmt::group_digits(lag),
-          markers > 0 ? part + amount(markers, "transaction marker") : "");
-  if (!behind.empty()) {
-    out.add("Partition {}.", series(behind));
-  }
-}
+};
 
 }  // namespace
 
-std::vector<Summary> group_summaries(const Traffic& traffic, const std::vector<Summary>& clients) {
-  const LatestOffsets ends = high_watermarks(traffic);
-  std::vector<Summary> summaries;
-  std::set<std::string> seen = {""};
-  for (const std::string& group : clients | std::views::transform(&Summary::group)) {
-    if (!seen.insert(group).second || is_console_group(group)) {
-      continue;
-    }
-    const LatestOffsets offsets = committed_offsets(traffic, group);
-    const auto names = std::views::keys(std::views::keys(offsets));
-    const std::set<std::string> topics(names.begin(), names.end());
-    Summary one{"group " + in_backticks(group), "", group};
-    for (const std::string& topic : topics | std::views::take(3)) {
-      add_lag(traffic, topic, offsets, ends, one);
-    }
-    one.text += topics.size() > 3 ? " It reads more topics." : "";
-    if (!topics.empty()) {
-      summaries.push_back(one);
+std::map<Place, int64_t> partition_ends(const Traffic& traffic) {
+  LatestOffsets recorded;
+  for (const auto& [place, state] : traffic.partition_states) {
+    if (const auto log = state.logs.find(state.leader); log != state.logs.end()) {
+      recorded.note(place, log->second.first, log->second.second.high_watermark);
     }
   }
-  return summaries;
+  for (const Write& write : std::views::values(traffic.writes) | std::views::join) {
+    if (write.offset >= 0 && write.acks == -1) {
+      recorded.note({write.topic, write.partition}, write.arrived_us, write.offset + write.count);
+    }
+  }
+  for (const Fetch& fetch : traffic.model.fetches) {
+    if (fetch.error == 0 && fetch.high_watermark >= 0) {
+      recorded.note({fetch.topic, fetch.partition}, fetch.handled_us, fetch.high_watermark);
+    }
+  }
+  std::map<Place, int64_t> ends = traffic.cluster.ends;
+  ends.merge(recorded.current(traffic));
+  return ends;
+}
+
+Summary group_summary(const Traffic& traffic, const std::string& group,
+                      std::set<std::string> topics, const std::map<Place, int64_t>& ends) {
+  const bool is_from_broker = traffic.cluster.committed.contains(group);
+  const GroupWriter writer{
+      traffic, ends, is_from_broker,
+      is_from_broker ? traffic.cluster.committed.at(group) : recorded_commits(traffic, group)};
+  std::ranges::copy(std::views::keys(std::views::keys(writer.offsets)),
+                    std::inserter(topics, topics.end()));
+  Summary out{{{"title", "group " + in_backticks(group)},
+               {"client", ""},
+               {"group", group},
+               {"count", 1},
+               {"topics", nlohmann::json::array()}}};
+  bool is_inferred = !is_from_broker;
+  for (const std::string& topic : topics) {
+    Summary lag = writer.lag_in(topic);
+    for (int32_t partition = 0; partition < traffic.partition_count(topic); ++partition) {
+      is_inferred |=
+          ends.contains({topic, partition}) && !traffic.cluster.ends.contains({topic, partition});
+    }
+    out.facts["topics"].push_back(std::move(lag.facts));
+    if (out.facts["topics"].size() <= detailed_max) {
+      out.add("{}", lag.text);
+    }
+  }
+  if (topics.empty()) {
+    out.add("It has no {}commit.", is_from_broker ? "" : "known ");
+  } else if (topics.size() > detailed_max) {
+    out.add("The JSON has {}.", amount(std::ssize(topics) - int64_t{detailed_max}, "more topic"));
+  }
+  out.facts["source"] = is_inferred ? "recording" : "broker";
+  out.text += is_inferred ? " This is inferred from the recording." : "";
+  return out;
 }
 
 }  // namespace kraftlab::diagnoses

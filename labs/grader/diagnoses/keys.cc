@@ -11,8 +11,8 @@ namespace {
 std::optional<Diagnosis> hot_key(const Traffic& traffic, const Writes& run) {
   constexpr size_t sampled_max = 2000;
   const int64_t records = records_in(run);
-  const Topic* topic = records >= 100 ? traffic.model.topic(run[0]->topic) : nullptr;
-  if (topic == nullptr || topic->partitions < 2) {
+  const int32_t partitions = records >= 100 ? traffic.partition_count(run[0]->topic) : 0;
+  if (partitions < 2) {
     return std::nullopt;
   }
   std::map<std::pair<int32_t, std::string>, double> percents;  // by partition and key
@@ -31,7 +31,7 @@ std::optional<Diagnosis> hot_key(const Traffic& traffic, const Writes& run) {
   // The recording has only the first records of a large batch. Those suffice if they all agree.
   const bool is_small_sample = sampled < 10;
   if (top == percents.end() || sampled < 2 || (is_small_sample && top->second < 99) ||
-      top->second <= (topic->partitions > 2 ? 50 : 75)) {
+      top->second <= (partitions > 2 ? 50 : 75)) {
     return std::nullopt;
   }
   return Diagnosis("hot-key", info, "keys.md", {*run.back()})
@@ -41,7 +41,7 @@ std::optional<Diagnosis> hot_key(const Traffic& traffic, const Writes& run) {
           "They all go to partition {}, so one consumer does most of the work, although the topic "
           "has {} partitions. Choose a key with more values, or no key if the order does not "
           "matter.{}",
-          top->first.first, topic->partitions,
+          top->first.first, partitions,
           is_small_sample ? fmt::format(" This is an estimate from {} recorded keys.", sampled)
                           : "");
 }
@@ -102,7 +102,7 @@ Diagnosis split_key_between(const Traffic& traffic, const std::string& key, cons
 // Only each producer's latest run counts, so a corrected partitioner ends the diagnosis.
 std::optional<Diagnosis> split_key(const Traffic& traffic, const Writes& all) {
   constexpr size_t sampled_max = 2000;
-  constexpr size_t key_bytes_max = 200;  // a sample has only the beginning of a long key
+  constexpr size_t key_bytes_max = 200;  // the recording may cut a longer one
   std::map<std::tuple<std::string_view, Library, bool>, Writes> producers;
   for (const Write* write :
        all | std::views::drop(all.size() - std::min(all.size(), sampled_max))) {

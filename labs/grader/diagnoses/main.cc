@@ -5,20 +5,23 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <stdexcept>
 
 #include "broker/client/broker_link.h"
 #include "broker/client/common/addresses.h"
 #include "broker/client/config_file.h"
+#include "broker/client/metadata.h"
 #include "broker/evidence/live.h"
-#include "labs/grader/diagnoses/error_table.h"
 #include "labs/grader/diagnoses/report.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/local/os/installation.h"
+#include "protocol/api/02_list_offsets.h"
 #include "protocol/api/03_metadata.h"
-#include "protocol/api/10_find_coordinator.h"
+#include "protocol/api/09_offset_fetch.h"
 #include "protocol/api/32_describe_configs.h"
-#include "protocol/error_codes.h"
+
+const char* error_pages();  // CMakeLists.txt writes it
 
 namespace kraftlab::diagnoses {
 namespace {
@@ -42,16 +45,91 @@ auto value_or_throw(auto result) {
   return std::move(*result);
 }
 
-Result<> ask_broker(const kafka::HostPort& address, const kafka::NetworkConfig& network,
-                    kafka::DescribeConfigsRequest request, Traffic& traffic) {
-  constexpr int8_t broker_resource = 4;
-  auto link = TRY(kafka::BrokerLink::open(address, network, response_ms_max));
-  const kafka::MetadataRequest all{.topics = std::nullopt};
-  const auto metadata = TRY(link.ask<kafka::MetadataResponse>(all, response_ms_max));
+// Only this broker's own partitions and groups get an offset; the others get an error.
+Result<> ask_for_offsets(kafka::BrokerLink& link, const Traffic& traffic, ClusterState& state) {
+  constexpr int16_t by_name_version = 9;
+  kafka::ListOffsetsRequest list{.replica_id = -1, .timeout_ms = response_ms_max};
+  std::set<std::string> groups;
+  const auto into_groups = std::inserter(groups, groups.end());
+  std::ranges::copy(std::views::keys(traffic.groups), into_groups);
+  std::ranges::transform(traffic.model.commits, into_groups, &Commit::group);
+  std::ranges::transform(traffic.model.exchanges, into_groups, group_looked_up);
+  groups.erase("");
+  for (const auto& [offsets, timestamp] : {std::pair(&state.starts, -2), {&state.ends, -1}}) {
+    list.topics.clear();
+    for (const std::string& name : traffic.topics) {
+      auto& partitions =
+          list.topics.emplace_back(kafka::ListOffsetsRequest::ListOffsetsTopic{name}).partitions;
+      for (int32_t i = 0; !name.starts_with("__") && i < traffic.partition_count(name); ++i) {
+        partitions.push_back({i, -1, timestamp});
+      }
+    }
+    const auto listed = TRY(link.ask<kafka::ListOffsetsResponse>(list, response_ms_max));
+    for (const auto& topic : listed.topics) {
+      for (const auto& partition : topic.partitions) {
+        if (partition.error_code == 0) {
+          (*offsets)[{topic.name, partition.partition_index}] = partition.offset;
+        }
+      }
+    }
+  }
+  kafka::OffsetFetchRequest fetch;
+  for (const std::string& group : groups) {
+    fetch.groups.push_back({.group_id = group, .topics = std::nullopt});
+  }
+  const auto fetched =
+      TRY(link.ask<kafka::OffsetFetchResponse>(fetch, response_ms_max, by_name_version));
+  for (const auto& group :
+       fetched.groups | std::views::filter([](auto& one) { return one.error_code == 0; })) {
+    auto& committed = state.committed[group.group_id];
+    for (const auto& topic : group.topics) {
+      for (const auto& partition : topic.partitions) {
+        committed[{topic.name, partition.partition_index}] = partition.committed_offset;
+      }
+    }
+  }
+  return {};
+}
+
+// The recording lacks what the console did, and what went around the tap.
+Result<kafka::MetadataResponse> ask_for_topics(kafka::BrokerLink& link, Traffic& traffic) {
+  const auto named = TRY(link.ask<kafka::MetadataResponse>(
+      kafka::metadata_request(std::optional(traffic.topics)), response_ms_max));
+  for (const auto& topic : named.topics) {
+    if (topic.error_code == static_cast<int16_t>(kafka::ErrorCode::UnknownTopicOrPartition) &&
+        traffic.topics.erase(topic.name.value_or("")) > 0) {
+      traffic.incarnations[*topic.name].back().deleted_us = traffic.recording.to_us;
+    }
+  }
+  auto metadata = TRY(link.ask<kafka::MetadataResponse>(
+      kafka::MetadataRequest{.topics = std::nullopt}, response_ms_max));
   for (const auto& topic : metadata.topics) {
+    auto& known = traffic.incarnations[topic.name.value_or("")];
+    note_sighting(known, {traffic.recording.to_us, topic.topic_id,
+                          static_cast<int32_t>(topic.partitions.size())});
     traffic.topics.insert(topic.name.value_or(""));
   }
   traffic.brokers = std::ssize(metadata.brokers);
+  return metadata;
+}
+
+// Asks only for those that may explain an error.
+Result<> ask_for_settings(kafka::BrokerLink& link, const kafka::MetadataResponse& metadata,
+                          Traffic& traffic) {
+  constexpr int8_t topic_resource = 2;
+  constexpr int8_t broker_resource = 4;
+  const auto has_failed = [](const Fact& fact) { return fact.error > 0; };
+  kafka::DescribeConfigsRequest request;
+  for (const auto& [topic, writes] : traffic.writes) {
+    if (writes.back().acks == 0 || std::ranges::any_of(writes, has_failed)) {
+      request.resources.push_back({topic_resource, topic, std::nullopt});
+    }
+  }
+  if (request.resources.empty() &&
+      std::ranges::count(traffic.errors,
+                         static_cast<int16_t>(kafka::ErrorCode::CoordinatorNotAvailable)) == 0) {
+    return {};
+  }
   for (const auto& broker : metadata.brokers) {  // it describes only itself
     request.resources.push_back({broker_resource, std::to_string(broker.node_id), std::nullopt});
   }
@@ -66,30 +144,33 @@ Result<> ask_broker(const kafka::HostPort& address, const kafka::NetworkConfig& 
   return {};
 }
 
-// Adds the topics and settings that explain an error. Returns a remark if no broker responds.
+Result<> ask_brokers(const kafka::HostPort& address, const kafka::NetworkConfig& network,
+                     Traffic& traffic) {
+  auto link = TRY(kafka::BrokerLink::open(address, network, response_ms_max));
+  const auto metadata = TRY(ask_for_topics(link, traffic));
+  TRY(ask_for_settings(link, metadata, traffic));
+  for (const auto& broker : metadata.brokers) {
+    // The only broker is the one at hand, even if it advertises a wrong address.
+    auto own = metadata.brokers.size() == 1
+                   ? Result<kafka::BrokerLink>(std::move(link))
+                   : kafka::BrokerLink::open({broker.host, broker.port}, network, response_ms_max);
+    if (own && ask_for_offsets(*own, traffic, traffic.cluster)) {
+      traffic.cluster.nodes.insert(broker.node_id);
+    }
+  }
+  return {};
+}
+
+// Adds the current topics, offsets and settings. Returns a remark if no broker responds.
 std::string ask_cluster(const Options& options, Traffic& traffic) {
-  constexpr int8_t topic_resource = 2;
   const auto addresses = value_or_throw(kafka::parse_bootstrap(options.bootstrap));
   for (const kafka::HostPort& address : addresses) {
     traffic.reachable.insert(kafka::to_string(address));
   }
-  const auto has_failed = [](const Fact& fact) { return fact.error > 0; };
-  kafka::DescribeConfigsRequest request;
-  for (const auto& [topic, writes] : traffic.writes) {
-    if (writes.back().acks == 0 || std::ranges::any_of(writes, has_failed)) {
-      request.resources.push_back({topic_resource, topic, std::nullopt});
-    }
-  }
-  bool lacks_coordinator = false;
-  for (const Exchange& exchange : traffic.model.exchanges) {
-    const auto found = response_in<kafka::FindCoordinatorResponse>(exchange);
-    lacks_coordinator =
-        found ? std::ranges::max(kafka::error_codes_in(*found)) > 0 : lacks_coordinator;
-  }
-  if (request.resources.empty() && !lacks_coordinator &&
-      std::ranges::none_of(traffic.model.lookups, has_failed)) {
+  if (traffic.model.requests.empty()) {
     return "";
   }
+  traffic.cluster.was_asked = traffic.recording.is_live;
   auto network = options.command_config.empty()
                      ? kafka::NetworkConfig()
                      : value_or_throw(kafka::read_security_config(options.command_config));
@@ -99,13 +180,13 @@ std::string ask_cluster(const Options& options, Traffic& traffic) {
   network.setup_timeout = {response_ms_max, response_ms_max};
   std::string failure;
   for (const kafka::HostPort& address : addresses) {
-    const auto asked = ask_broker(address, network, request, traffic);
+    const auto asked = ask_brokers(address, network, traffic);
     if (asked) {
       return "";
     }
     failure = asked.error().message;
   }
-  return fmt::format(" The current topics and settings are not known: {}.", failure);
+  return fmt::format(" The current topics, offsets and settings are not known: {}.", failure);
 }
 
 nlohmann::json report_for(const Options& options) {
@@ -117,7 +198,8 @@ nlohmann::json report_for(const Options& options) {
           : value_or_throw(read_recording(is_live ? options.live : options.recording, is_live));
   recording.is_live = is_live;
   if (is_live) {
-    recording.to_us = std::chrono::duration_cast<std::chrono::microseconds>(now).count();
+    // The recording has grown while it was read.
+    recording.to_us = std::max<int64_t>(recording.to_us, now / std::chrono::microseconds(1));
   } else if (recording.entries.empty() && std::filesystem::is_directory(options.recording)) {
     throw std::runtime_error(options.recording + " has no live recording; name a recording's file");
   }
@@ -141,8 +223,10 @@ int main(int argc, char** argv) {
   CLI::App* source = app.add_option_group("source")->require_option(1);
   source->add_option("recording", options.recording, "a file, or the folder of a live recording");
   source->add_option("--live", options.live, "the folder of a recording that still grows");
-  const CLI::Option* errors = source->add_flag("--errors")->description("list the errors");
-  app.add_option("--bootstrap", options.bootstrap, "brokers to ask for topics and settings");
+  const CLI::Option* errors =
+      source->add_flag("--errors")->description("print the manual's pages of errors");
+  app.add_option("--bootstrap", options.bootstrap,
+                 "brokers to ask for topics, offsets and settings");
   app.add_option("--command-config", options.command_config, "client properties for TLS or SASL");
   app.add_option("--columns", options.columns, "the width of the text");
   app.add_flag("--json", options.is_json, "as JSON");
@@ -150,9 +234,7 @@ int main(int argc, char** argv) {
   try {
     app.parse(argc, argv);
     if (errors->count() > 0) {
-      for (const diagnoses::ErrorInfo& row : diagnoses::error_table()) {
-        fmt::print("| `{}` | {} | {} |\n", kafka::name(row.error), row.code, row.meaning);
-      }
+      fmt::print("{}", error_pages());
       return 0;
     }
     const nlohmann::json report = diagnoses::report_for(options);

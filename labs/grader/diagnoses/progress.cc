@@ -10,11 +10,11 @@ namespace {
 
 constexpr int64_t settled_us = 6 * second_us;  // longer than auto-commit's interval
 
-// The group has tried to commit, so the error is the diagnosis.
+// The group has tried to commit, so the error or the abort is the cause.
 bool has_failed_commit(const Reader& reader) {
   for (const Commit& commit : reader.traffic.model.commits | std::views::reverse) {
     if (commit.group == reader.group() && commit.topic == reader.topic) {
-      return commit.error != 0;
+      return commit.error != 0 || reader.traffic.is_aborted(commit);
     }
   }
   return false;

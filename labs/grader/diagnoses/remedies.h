@@ -5,22 +5,9 @@
 #include <cstdint>
 #include <string>
 
-namespace kraftlab::diagnoses {
+#include "labs/grader/model/clients/connection_view.h"
 
-// On the wire, kcat looks like any program with librdkafka, and Spring like any Java client.
-enum class Library : uint8_t {
-  Unknown,
-  ConsoleTool,
-  Librdkafka,
-  LibrdkafkaBinding,
-  Java,
-  KafkaPython,
-  Aiokafka,
-  KafkaJs,
-  Sarama,
-  KafkaGo,
-  FranzGo
-};
+namespace kraftlab::diagnoses {
 
 enum class Remedy : uint8_t {
   None,

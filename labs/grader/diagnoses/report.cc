@@ -3,8 +3,10 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <ranges>
 
+#include "labs/grader/diagnoses/reader.h"
 #include "labs/grader/diagnoses/summaries.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/local_time.h"
@@ -16,6 +18,7 @@ namespace {
 using nlohmann::json;
 
 constexpr size_t reported_max = 100;  // in each list
+constexpr int64_t separate_max = 6;   // so many clients fit on a screen
 
 json proof_json(const Traffic& traffic, const std::vector<Fact>& proof) {
   json requests = json::array();
@@ -53,13 +56,90 @@ json diagnosis_json(const Traffic& traffic, const Diagnosis& one, const std::str
   return object;
 }
 
-json summaries_json(const std::vector<Summary>& summaries) {
+// What has no summary.
+struct Omitted {
+  std::vector<std::string> clients;
+  std::vector<std::string> groups;
+  int64_t records = 0;  // that those clients sent
+};
+
+std::string distinct_names(const std::vector<std::string>& names) {
+  const std::set<std::string> distinct(names.begin(), names.end());
+  return list_of({distinct.begin(), distinct.end()});
+}
+
+json clients_json(const Traffic& traffic, const std::vector<Activity>& all,
+                  const std::map<Place, int64_t>& ends, Omitted& omitted) {
+  const bool is_few = std::ranges::count(all, false, &Activity::is_tool) <= separate_max;
+  std::vector<std::pair<Summary, std::vector<std::string>>> listed;  // with the ids of its clients
+  std::map<std::string, size_t> positions;
+  for (const Activity& one : all) {
+    const size_t position =
+        one.is_tool ? reported_max
+        : is_few    ? listed.size()
+                    : positions.try_emplace(likeness_of(one), listed.size()).first->second;
+    if (position >= reported_max) {
+      omitted.clients.push_back(one.run.id);
+      for (const Sent& sent : std::views::values(one.sent)) {
+        omitted.records += sent.records.low;
+      }
+    } else if (position == listed.size()) {
+      listed.push_back({client_summary(traffic, one, ends), {one.run.id}});
+    } else {
+      listed[position].second.push_back(one.run.id);
+    }
+  }
   json list = json::array();
-  for (const Summary& one : summaries | std::views::take(reported_max)) {
-    json& item = list.emplace_back(json{{"title", one.title}, {"text", one.text}});
-    item.update({{"client", one.client}, {"group", one.group}, {"count", one.count}});
+  for (auto& [summary, ids] : listed) {
+    summary.facts.update({{"count", ids.size()}, {"clients", ids}});
+    if (ids.size() > 1) {
+      summary.facts["title"] =
+          fmt::format("{}, and {} more like it", summary.facts.value("title", ""), ids.size() - 1);
+      summary.add("The other clients have the same counts: {}.",
+                  distinct_names({ids.begin() + 1, ids.end()}));
+    }
+    list.emplace_back(std::move(summary.facts))["text"] = summary.text;
   }
   return list;
+}
+
+json groups_json(const Traffic& traffic, const std::vector<Activity>& all,
+                 const std::map<Place, int64_t>& ends, Omitted& omitted) {
+  std::vector<std::string> names;
+  std::map<std::string, std::set<std::string>> topics;  // by group
+  const auto topics_of = [&](const std::string& group) -> std::set<std::string>& {
+    if (!group.empty() && !topics.contains(group)) {
+      names.push_back(group);
+    }
+    return topics[group];
+  };
+  for (const Activity& one : all) {
+    std::set<std::string>& used = topics_of(one.is_tool && one.members.empty() ? "" : one.group);
+    std::ranges::copy(std::views::keys(std::views::keys(one.fetched)),
+                      std::inserter(used, used.end()));
+    for (const Member* member : one.members) {
+      used.insert(member->topics.begin(), member->topics.end());
+    }
+  }
+  for (const Commit& commit : traffic.model.commits) {
+    topics_of(commit.group).insert(commit.topic);
+  }
+  json list = json::array();
+  for (const std::string& group : names) {
+    if (list.size() < reported_max && !is_console_group(group)) {
+      Summary summary = group_summary(traffic, group, topics[group], ends);
+      list.emplace_back(std::move(summary.facts))["text"] = summary.text;
+    } else {
+      omitted.groups.push_back(group);
+    }
+  }
+  return list;
+}
+
+std::string omission_text(const std::vector<std::string>& names, const std::string& noun) {
+  return names.empty() ? ""
+                       : fmt::format(" The summaries leave out {}: {}.",
+                                     amount(std::ssize(names), noun), distinct_names(names));
 }
 
 std::string summary_of(const Traffic& traffic) {
@@ -94,15 +174,31 @@ json report_on(const Traffic& traffic, const std::string& bootstrap,
       ++unlisted;
     }
   }
-  const std::vector<Summary> clients = client_summaries(traffic);
-  report["clients"] = summaries_json(clients);
-  report["groups"] = summaries_json(group_summaries(traffic, clients));
+  const std::vector<Activity> activities = activities_in(traffic);
+  const std::map<Place, int64_t> ends = partition_ends(traffic);
+  Omitted omitted;
+  report["clients"] = clients_json(traffic, activities, ends, omitted);
+  report["groups"] = groups_json(traffic, activities, ends, omitted);
+  report["omitted"] = {{"clients", omitted.clients},
+                       {"groups", omitted.groups},
+                       {"records", omitted.records},
+                       {"diagnoses", unlisted}};
+  report["quorum"] = json::array();
+  for (const auto& [node, states] : traffic.quorums) {
+    if (const auto& [leader, epoch] = states.rbegin()->second;
+        traffic.cluster.nodes.contains(node)) {
+      report["quorum"].push_back(
+          {{"node", node}, {"leader", or_null(leader >= 0, leader)}, {"epoch", epoch}});
+    }
+  }
   report["examined"] = {{"requests", traffic.model.requests.size()},
                         {"from_us", traffic.recording.from_us},
                         {"to_us", traffic.recording.to_us},
                         {"whole", traffic.recording.is_whole && !traffic.model.full}};
   report["summary"] = summary_of(traffic) + remark +
-                      (unlisted > 0 ? fmt::format(" The list leaves out {} more.", unlisted) : "");
+                      (unlisted > 0 ? fmt::format(" The list leaves out {} more.", unlisted) : "") +
+                      omission_text(omitted.clients, "client") +
+                      omission_text(omitted.groups, "group");
   return report;
 }
 
@@ -142,14 +238,25 @@ std::string report_text(const json& report, size_t columns, bool is_brief) {
     }
   }
   out += folded(lead + report.value("summary", ""), columns, 0) + "\n";
-  for (const auto& [name, shown_max] : {std::pair("clients", 6U), {"groups", 3U}}) {
-    const json& list = report[name];
-    for (size_t i = 0; i < std::min<size_t>(list.size(), shown_max); ++i) {
-      out += "\n" + folded(list[i].value("title", ""), columns, 0) + "\n";
-      add(list[i].value("text", ""));
+  for (const auto& [kind, shown_max] :
+       {std::pair<std::string, int64_t>("client", separate_max), {"group", 3}}) {
+    std::vector<std::string> rest;
+    for (int64_t shown = 0; const json& one : report[kind + "s"]) {
+      if (shown++ < shown_max) {
+        out += "\n" + folded(one.value("title", ""), columns, 0) + "\n";
+        add(one.value("text", ""));
+      } else {
+        std::ranges::copy(one.value("clients", std::vector{one.value("group", "")}),
+                          std::back_inserter(rest));
+      }
     }
-    out += list.size() > shown_max ? fmt::format("\nThe console and --json have more {}.\n", name)
-                                   : "";
+    if (!rest.empty()) {
+      out += "\n" +
+             folded(fmt::format("The console and --json have {}: {}.",
+                                amount(std::ssize(rest), "more " + kind), distinct_names(rest)),
+                    columns, 0) +
+             "\n";
+    }
   }
   return out;
 }

@@ -1,16 +1,19 @@
 // How far each client got, and the lag of each group. A summary has only facts: no cause, no advice.
+// Each is JSON with all of its numbers, and a text that may name fewer, but then counts the rest.
 #pragma once
 
+#include <nlohmann/json.hpp>
+
+#include "labs/grader/diagnoses/activity.h"
 #include "labs/grader/diagnoses/catalog.h"
 
 namespace kraftlab::diagnoses {
 
+inline constexpr size_t detailed_max = 3;  // members or topics in one text
+
 struct Summary {
-  std::string title;
-  std::string client;
-  std::string group;
+  nlohmann::json facts;
   std::string text = {};
-  int64_t count = 1;  // of the clients that behave alike; the rest is about the latest one
 
   template <class... Args>
   void add(fmt::format_string<Args...> sentence, Args&&... args) {
@@ -18,8 +21,32 @@ struct Summary {
   }
 };
 
-// Connected clients come first, and then the newest.
-std::vector<Summary> client_summaries(const Traffic& traffic);
-std::vector<Summary> group_summaries(const Traffic& traffic, const std::vector<Summary>& clients);
+inline nlohmann::json or_null(bool is_known, const auto& value) {
+  return is_known ? nlohmann::json(value) : nlohmann::json();
+}
+
+inline void put_bounds(nlohmann::json& facts, const std::string& name, const Bounds& bounds) {
+  facts[name] = or_null(bounds.is_exact(), bounds.low);
+  facts[name + "_at_least"] = bounds.low;
+}
+
+// The high watermarks: from the brokers, or else the latest that the recording shows.
+std::map<Place, int64_t> partition_ends(const Traffic& traffic);
+
+// Clients with equal keys differ only in their names, times, partitions and offsets.
+std::string likeness_of(const Activity& one);
+
+Summary client_summary(const Traffic& traffic, const Activity& one,
+                       const std::map<Place, int64_t>& ends);
+Summary group_summary(const Traffic& traffic, const std::string& group,
+                      std::set<std::string> topics, const std::map<Place, int64_t>& ends);
+
+// member_summaries.cc
+void add_members(const Traffic& traffic, const Activity& one, Summary& out);
+void add_member_state(const Traffic& traffic, const Activity& one, const Member& member,
+                      Summary& out);
+std::string numbered(const std::string& noun, const std::vector<int64_t>& numbers);
+std::string part_of(const Traffic& traffic, const TopicKey& key, const std::set<int32_t>& part);
+bool is_missing(const Traffic& traffic, const std::string& topic);
 
 }  // namespace kraftlab::diagnoses

@@ -218,13 +218,21 @@ bool has_only_looked(const Traffic& traffic, const TopicLookup& lookup) {
 Diagnosis early_exit(const Traffic& traffic, const TopicLookup& lookup) {
   const Role role = role_in_name(lookup.client_id);
   constexpr std::array work = {"sending or fetching", "fetching", "sending"};  // by role
+  std::string missing;
+  for (const auto& [id, connection] : traffic.connections) {
+    if (connection.client == traffic.connection(lookup).client &&
+        connection.closed_us > lookup.arrived_us && !connection.exchanges.back()->response) {
+      missing = missing_response(traffic, traffic.model.fact_of(*connection.exchanges.back()));
+    }
+  }
   return Diagnosis(role == Role::Consumer ? "closed-without-fetch" : "closed-without-produce", info,
                    "client_errors.md", {lookup}, lookup.topic)
       .titled("Client {} looked up {}, and disconnected without {} a record.",
               in_backticks(lookup.client_id), in_backticks(lookup.topic),
               work.at(std::to_underlying(role)))
-      .saying("The topic has {}, numbered from 0. No broker can see a client's queue or errors.",
-              amount(traffic.partition_count(lookup.topic), "partition"));
+      .saying("The topic has {}, numbered from 0. {}",
+              amount(traffic.partition_count(lookup.topic), "partition"),
+              missing.empty() ? "No broker can see a client's queue or errors." : missing);
 }
 
 // Many programs create their topics at each start, so the error matters only if the topic differs.

@@ -1,121 +1,51 @@
 // Traffic: the model of a recording, with the views that the diagnoses share. Pure.
 //
-// A recording may be of a load test, whose records would fill the memory. So the model has none, and
-// `writes` has their batches. The views leave out what happened to a topic before it was deleted.
+// `writes`, `readings` and `commits` leave out what happened to a topic before it was deleted, so that
+// it raises no false alarm. The summaries count the whole history, in `model` and `other_writes`.
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "labs/grader/diagnoses/remedies.h"
 #include "labs/grader/diagnoses/window.h"
-#include "labs/grader/model/group_view.h"
-#include "labs/grader/model/model.h"
+#include "labs/grader/model/clients/batch_view.h"
+#include "labs/grader/model/clients/member_view.h"
+#include "labs/grader/model/clients/reading_view.h"
+#include "labs/grader/model/clients/topic_view.h"
 #include "protocol/api/01_fetch.h"
 
 namespace kraftlab::diagnoses {
 
 inline constexpr int64_t second_us = 1'000'000;
+inline constexpr int16_t only_throttled = INT16_MAX;  // in Traffic::errors
 
-using Place = std::pair<std::string, int32_t>;  // topic and partition
+using Place = std::pair<std::string, int32_t>;     // topic and partition
+using TopicKey = std::pair<std::string, int64_t>;  // with TopicIncarnation::deleted_us
 using Settings = std::map<std::string, std::string>;
 
-struct Connection {
-  std::string listener;
-  std::string host;
-  std::string client;  // the same for all connections of a client; several clients may share it
-  Library library = Library::Unknown;
-  int64_t opened_us = 0;
-  int64_t closed_us = INT64_MAX;
-  bool has_recorded_end = false;  // a killed broker loses the end of its recording
-  std::vector<const Exchange*> exchanges;
-  int first_byte = -1;  // broker/evidence/wrong_protocol.h
-
-  bool is_open() const { return closed_us == INT64_MAX; }
-};
-
-// One partition of a Produce request.
-struct Write : Fact {
-  std::string topic;
-  int32_t partition = 0;
-  int16_t acks = 0;
-  int64_t count = 0;
-  int64_t offset = -1;
-  int64_t timestamp_ms = -1;
-  bool is_idempotent = false;
-  std::string transactional_id;
-  std::string message;             // of its error
-  std::span<const uint8_t> batch;  // of a large one, the beginning and then zeros
-};
-
 using Writes = std::vector<const Write*>;  // to one topic
-
-// An accepted EndTxn, or an InitProducerId, which aborts any open transaction of its id.
-struct TransactionBoundary : Fact {
-  enum class Kind : uint8_t { Init, Commit, Abort };
-  Kind kind = Kind::Init;
-  int32_t timeout_ms = 0;  // of an Init
-};
-
-// A consumer's way through one partition, from where it started. It continues after a reconnect.
-struct Reading {
-  std::string group;  // empty: it asked for no committed offset
-  int64_t committed = -1;
-  bool is_from_end = false;
-  std::vector<Fact> start;  // the OffsetFetch and ListOffsets that chose its offset
-  std::vector<const Fetch*> fetches;
-  const Fetch* answered = nullptr;  // the last one without an error
-  const Fetch* delivery = nullptr;  // the last one with records
-  int64_t lowest = INT64_MAX;       // offset that it asked for
-
-  const Fetch& first() const { return *fetches.front(); }
-  const Fetch& last() const { return *fetches.back(); }
-};
-
-struct Member {
-  Join join;   // its latest
-  Fact heard;  // its latest request
-  std::vector<std::string> topics;
-  std::vector<std::string> replaced_topics;  // of an earlier subscription
-  int64_t partitions = -1;                   // that it was assigned; -1: not known
-  std::set<Place> assignment;
-  int64_t assigned_us = 0;
-  std::string assignor;  // of a classic group
-  bool is_static = false;
-  int joins = 0;
-  Fact last_known;              // its latest request that the coordinator took for a member's
-  std::optional<Fact> evicted;  // the first request after the coordinator had removed it
-  int64_t removed_us = 0;       // when the recording first shows that removal
-  std::optional<Fact> left;
-  std::string reason;  // for leaving, if the client gave one
-
-  // In the consumer protocol, a member that has left comes back with the same id.
-  bool has_left() const { return left && left->frame > join.frame; }
-  bool is_removed() const { return removed_us > join.arrived_us && !has_left(); }
-  bool is_joining() const { return join.frame != 0 && join.error == no_answer; }
-  bool is_classic() const { return join.protocol == GroupProtocol::Classic; }
-  bool is_current(const Join& rebalance) const {
-    return join.frame != 0 && !has_left() && !is_removed() &&
-           (!is_classic() || join.generation == rebalance.generation);
-  }
-};
-using Members = std::map<std::string, Member>;  // by member id
-
-// Returns the join that ended the group's latest rebalance.
-const Join& latest_rebalance(const Members& members);
 
 // The latest that the brokers have recorded about a partition.
 struct PartitionState {
   int leader = -1;
   std::vector<int32_t> isr;
   std::map<int, std::pair<int64_t, kafka::evidence::LogState>> logs;  // by node, with their time
+};
+
+// What the brokers say now (main.cc).
+struct ClusterState {
+  bool was_asked = false;
+  std::set<int> nodes;  // that responded
+  std::map<Place, int64_t> starts;
+  std::map<Place, int64_t> ends;  // the high watermarks
+  std::map<std::string, std::map<Place, int64_t>>
+      committed;  // of groups whose coordinator responded
 };
 
 struct Traffic {
@@ -136,6 +66,7 @@ struct Traffic {
   int64_t exit_us(const Fact& fact) const;
   // Returns 0 if it is not known.
   int32_t partition_count(const std::string& topic) const;
+  TopicKey topic_at(const std::string& topic, int64_t time_us) const;
   bool is_before_deletion(const std::string& topic, int64_t time_us) const;
   // Empty if it is not known.
   std::string setting(const std::string& topic, const std::string& name) const;
@@ -146,37 +77,42 @@ struct Traffic {
   // A transaction's marker takes an offset, and compaction leaves gaps.
   bool has_offset_gaps(const std::string& topic) const;
   kafka::FetchResponse::PartitionData response_to(const Fetch& fetch) const;
-  int64_t last_asked_us(const Fetch& last) const;  // a fetch session repeats it without naming it
+  // Until when the broker had this Fetch, or one that repeats it in a fetch session.
+  int64_t last_asked_us(const Fetch& last) const;
+  // Of a write or a commit. Open: it is in no transaction, or the recording lacks the end.
+  Transaction::End end_of(const auto& step) const {
+    return step.transaction < 0 ? Transaction::End::Open
+                                : model.transactions[static_cast<size_t>(step.transaction)].end;
+  }
+  bool is_aborted(const auto& step) const { return end_of(step) >= Transaction::End::Aborted; }
 
   Recording recording;  // without its entries
   Model model;
   std::map<uint64_t, Connection> connections;
   int64_t brokers = 0;           // in the latest metadata
   std::set<std::string> topics;  // that exist
-  std::map<std::string, int64_t> deleted_us;
-  std::map<std::string, int32_t> partition_counts;   // of topics that were created again
+  std::map<std::string, std::vector<TopicIncarnation>> incarnations;
+  std::map<std::string, int64_t> deleted_us;         // or created again
+  std::vector<int16_t> errors;                       // the first in each exchange's response
   std::map<std::string, std::vector<Write>> writes;  // by topic
-  // By topic, group and partition. Without a group, the key is a zero byte and the client id.
-  std::map<std::string, std::map<std::string, std::map<int32_t, std::deque<Reading>>>> readings;
+  std::vector<Write> other_writes;                   // to deleted topics, or without their batch
+  Readings readings;
   std::map<std::pair<std::string, Place>, std::vector<const Commit*>>
-      commits;  // accepted; by group
+      commits;  // accepted and not aborted; by group
   std::map<Place, PartitionState> partition_states;
   std::map<std::string, Members> groups;
   std::map<std::string, int64_t> deleted_groups_us;
-  std::map<std::string, std::map<uint64_t, TransactionBoundary>> transactions;  // by id and frame
+  std::map<int, std::map<int64_t, kafka::evidence::QuorumState>> quorums;  // by node and time
 
   // From the admin API, if the brokers run:
   std::map<std::string, Settings> settings;  // by topic
   Settings broker_settings;
-
+  ClusterState cluster;
   std::set<std::string> reachable;  // addresses, from this machine
+
+ private:
+  mutable std::pair<uint64_t, kafka::FetchResponse> last_response_;  // with its frame
 };
-
-void read_clients(Traffic& traffic);  // clients.cc
-
-void read_readings(Traffic& traffic);  // consumers.cc
-void read_members(Traffic& traffic);
-std::string group_looked_up(const Exchange& exchange);  // empty unless it is such a FindCoordinator
 
 std::map<std::string_view, Writes> by_producer(const std::vector<Write>& writes);
 // Returns the newest writes since the last moment at which no producer was connected.
@@ -190,10 +126,6 @@ std::vector<std::pair<std::optional<std::string>, std::string>> sample_of(const 
 
 inline bool has_error(const Fact& fact, kafka::ErrorCode code) {
   return fact.error == static_cast<int16_t>(code);
-}
-
-inline bool is_loopback(std::string_view host) {
-  return host.starts_with("127.") || host == "localhost" || host == "::1";
 }
 
 // Its client id, without the number that Java and kafka-python give to each new producer.

@@ -33,6 +33,12 @@ class TransactionReader {
 
  private:
   Transaction& join(auto& fact) {
+    // The history lacks the end of an older epoch's transaction, which may have timed out.
+    if (const auto older = open_.find(fact.transactional_id);
+        older != open_.end() &&
+        model_.transactions[older->second].producer_epoch < fact.producer_epoch) {
+      open_.erase(older);
+    }
     const auto [open, is_new] =
         open_.try_emplace(fact.transactional_id, model_.transactions.size());
     if (is_new) {

@@ -1,14 +1,16 @@
 // Which connections belong to one client. The client id decides. Processes and addresses separate
 // the clients of one id only where they are comparable, because containers and relays hide both.
+#include "labs/grader/model/clients/connection_view.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <ranges>
 
-#include "labs/grader/diagnoses/traffic.h"
+#include "protocol/api/03_metadata.h"
 #include "protocol/api/18_api_versions.h"
 
-namespace kraftlab::diagnoses {
+namespace kraftlab {
 namespace {
 
 // The library that a software name or a default client id stands for.
@@ -123,12 +125,76 @@ class Origins {
   std::map<int, std::set<std::string>> remote_hosts_;  // by node
 };
 
-}  // namespace
+Connections recorded_connections(const std::vector<kafka::evidence::Entry>& entries) {
+  using namespace kafka::evidence;
+  Connections connections;
+  std::map<int, uint64_t> starts;  // by node: its latest
+  for (const Entry& entry : entries) {
+    if (entry.type == Type::Connection) {
+      const Connection opened{.listener = entry.text,
+                              .host = entry.peer.substr(0, entry.peer.rfind(':')),
+                              .opened_us = entry.time_us};
+      connections.try_emplace(entry.connection, opened).first->second.closed_us = INT64_MAX;
+    } else if (entry.type == Type::Disconnection && connections.contains(entry.connection)) {
+      connections[entry.connection].closed_us = entry.time_us;
+      connections[entry.connection].has_recorded_end = true;
+    } else if (entry.type == Type::Request && entry.frame.size() == 1) {
+      connections[entry.connection].first_byte = static_cast<uint8_t>(entry.frame[0]);
+    }
+    // A killed node records no disconnections, so its next start stands for them.
+    const int node = kafka::evidence::node_of(entry.connection);
+    const uint64_t start = entry.connection - entry.connection % node_connection(0, 1, 0);
+    if (start > starts[node]) {
+      for (auto old = connections.lower_bound(node_connection(node, 0, 0));
+           old != connections.end() && old->first < start; ++old) {
+        old->second.closed_us = std::min(old->second.closed_us, entry.time_us);
+      }
+      starts[node] = start;
+    }
+  }
+  return connections;
+}
 
-void read_clients(Traffic& traffic) {
+// A node that has dropped out of the metadata, and has been silent since, has lost its connections.
+void close_at_absent_nodes(const Model& model, Connections& connections) {
+  std::map<int, int64_t> absent_us;  // by node
+  for (const Fact& fact : model.requests) {
+    absent_us[fact.node] = INT64_MAX;
+    const auto metadata = response_in<kafka::MetadataResponse>(model.exchanges[fact.frame - 1]);
+    for (auto& [node, time_us] : absent_us) {
+      if (metadata && node != fact.node &&
+          std::ranges::none_of(metadata->brokers,
+                               [id = node](auto& one) { return one.node_id == id; })) {
+        time_us = std::min(time_us, fact.arrived_us);
+      }
+    }
+  }
+  for (auto& [id, connection] : connections) {
+    const auto absent = absent_us.find(kafka::evidence::node_of(id));
+    connection.closed_us =
+        std::min(connection.closed_us, absent != absent_us.end() ? absent->second : INT64_MAX);
+  }
+}
+
+// The broker cannot identify a process that closes its connection without waiting for a response.
+// Such a connection counts with one of the same client id that was open at about that time.
+const Connection& identified_like(const Connection& own,
+                                  const std::vector<const Connection*>& others) {
+  constexpr int64_t near_us = 1'000'000;
+  if (own.exchanges.size() > 1 || own.exchanges[0]->process.id != 0 || own.is_open()) {
+    return own;
+  }
+  const auto found = std::find_if(others.rbegin(), others.rend(), [&](const Connection* other) {
+    return other->host == own.host && other->opened_us <= own.opened_us &&
+           other->closed_us > own.opened_us - near_us;
+  });
+  return found != others.rend() ? **found : own;
+}
+
+void identify_clients(const Model& model, Connections& all) {
   std::map<std::string, std::vector<Connection*>> by_id;
-  for (const Exchange& exchange : traffic.model.exchanges) {
-    Connection& connection = traffic.connections[exchange.connection];
+  for (const Exchange& exchange : model.exchanges) {
+    Connection& connection = all[exchange.connection];
     if (connection.exchanges.empty()) {
       by_id[exchange.header.client_id.value_or("")].push_back(&connection);
     }
@@ -137,11 +203,16 @@ void read_clients(Traffic& traffic) {
   std::map<std::string, Library> libraries;  // some clients greet only on their first connection
   for (const auto& [id, connections] : by_id) {
     Origins origins;
+    std::vector<const Connection*> identified;
     for (const Connection* connection : connections) {
       origins.add(*connection);
+      if (connection->exchanges[0]->process.id != 0) {
+        identified.push_back(connection);
+      }
     }
     for (Connection* connection : connections) {
-      connection->client = fmt::format("{}/{}", origins.of(*connection), id);
+      connection->client =
+          fmt::format("{}/{}", origins.of(identified_like(*connection, identified)), id);
       Library& known = libraries[connection->client];
       const Library named = library_of(*connection);
       known = named != Library::Unknown ? named : known;
@@ -150,4 +221,13 @@ void read_clients(Traffic& traffic) {
   }
 }
 
-}  // namespace kraftlab::diagnoses
+}  // namespace
+
+Connections connections_of(const Model& model, const std::vector<kafka::evidence::Entry>& entries) {
+  Connections connections = recorded_connections(entries);
+  identify_clients(model, connections);
+  close_at_absent_nodes(model, connections);
+  return connections;
+}
+
+}  // namespace kraftlab
