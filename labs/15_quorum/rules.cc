@@ -275,7 +275,7 @@ Finding producing_goes_on(const Model& model) {
        msg("Frame {}: two controllers were dead, and the broker stored {} at offset {}",
            report.frame, shown(report.value.value_or("")), report.offset),
        msg("records go from the producer to the broker that leads the partition. The controllers "
-           "only decide which broker that is")});
+           "decide which broker that is, but do not handle the records")});
 }
 
 Finding deciding_stops(const Model& model) {
@@ -365,7 +365,9 @@ constexpr Rule lab_rules[] = {
      msgid("answers.txt does not say what producing did without a majority"),
      msgid("The broker that leads a partition stores the records and answers the producer.\n"
            "It needs no controller for that. But without a majority the ISR cannot shrink, so\n"
-           "one dead follower blocks acks=all."),
+           "one dead follower blocks acks=all. Brokers also get their blocks of producer ids\n"
+           "from the controllers. If a broker has no id left, as after its start, it cannot\n"
+           "give one to a new idempotent producer."),
      producing_goes_on},
     {"15.5", msgid("prediction: creating topics without a majority"),
      msgid("creating a topic without a majority was not tried, or not predicted"),
