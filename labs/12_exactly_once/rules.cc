@@ -27,9 +27,6 @@ constexpr Term init_transactions{.usual = "init_transactions()",
                                  .aiokafka = "producer.start()",
                                  .franz_go = "kgo.NewGroupTransactSession()",
                                  .java = "initTransactions()"};
-constexpr Term read_committed{.usual = "isolation.level=read_committed",
-                              .kafka_python = "isolation_level='read_committed'",
-                              .franz_go = "kgo.FetchIsolationLevel(kgo.ReadCommitted())"};
 
 // The first crash of the stage's worker after that frame.
 Message crash_after(const Model& model, const Stage& stage, Frame frame) {
@@ -194,7 +191,7 @@ std::optional<Finding> aborted_order_is_read(const Model& model) {
                msg("frame {}: Fetch with isolation_level = 0 (read_uncommitted)", fetch.frame),
                shown(order->value.value_or(""))),
            msg("the shop writes orders in transactions, too. Set {} in both workers",
-               read_committed)},
+               terms::read_committed)},
           true);
     }
   }
@@ -220,7 +217,7 @@ Finding only_committed_is_read(const Model& model) {
            : msg("{}; the transaction of {} was aborted", saw, shown(aborted->value.value_or(""))),
        msg("read_uncommitted also returns records of open and aborted transactions. So you send "
            "a mail for an invoice that does not exist. Set {}",
-           read_committed).as_lesson("read-committed")},
+           terms::read_committed).as_lesson("read-committed")},
       aborted != records.end());  // the first abort shows what it costs
 }
 

@@ -61,16 +61,30 @@ Failure repeated(const Model& model, const Record& first, const Record& again) {
           .records = {as_found(first), as_found(again)}};
 }
 
-// After all orders that were due by the end of that wave, and are not refunded.
+// After all orders that were due by the end of that wave, and are not refunded. Only the first outcome
+// counts, or a repeated order of a later stage would make an earlier refund look wrong.
 int left_after(const Books& books, const std::string& item, size_t wave) {
   int left = books.delivered.contains(item) ? books.delivered.at(item) : 0;
   for (const auto& [id, order] : books.orders) {
     if (order.item == item && order.paid && books.wave_at(order.due_frame()) <= wave &&
-        std::ranges::all_of(order.outcomes, is_shipment)) {
+        (order.outcomes.empty() || is_shipment(order.outcomes.front()))) {
       left -= order.quantity;
     }
   }
   return left;
+}
+
+// For the outcome of an order that is not paid.
+Message advice_on_payment(const Model& model, const Record& outcome) {
+  const auto payment = std::ranges::find_if(model.records, [&](const Record& one) {
+    return one.topic == "payments" && one.key == outcome.key && one.transaction >= 0 &&
+           !one.is_committed() && one.frame < outcome.frame;
+  });
+  if (payment == model.records.end()) {
+    return msg("wait for a payment with the order's key and the value paid");
+  }
+  return msg("its payment in frame {} belongs to an aborted transaction. Set {}", payment->frame,
+             terms::read_committed);
 }
 
 std::optional<Failure> wrong_outcome(const Model& model, const Books& books, const Record& outcome,
@@ -87,7 +101,7 @@ std::optional<Failure> wrong_outcome(const Model& model, const Books& books, con
   if (order.due_frame() > outcome.frame) {
     return Failure{.expected = msg("only a paid order is shipped or refunded"),
                    .saw = msg("{}, which is not paid", named(outcome)),
-                   .advice = msg("wait for a payment with the order's key and the value paid"),
+                   .advice = advice_on_payment(model, outcome),
                    .records = {as_found(outcome)}};
   }
   const auto place = std::ranges::find(order.outcomes, outcome.frame.number,

@@ -7,6 +7,7 @@
 #include <climits>
 #include <utility>
 
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/slow_restore.h"
@@ -15,6 +16,7 @@
 namespace kraftlab::shop {
 namespace {
 
+constexpr size_t wave_of_the_abort = 1;
 constexpr size_t first_wave_of_crashes = 3;
 constexpr size_t first_wave_of_errors = 5;
 constexpr size_t first_probe = 7;
@@ -23,6 +25,10 @@ constexpr int64_t cut_us_max = 1'500'000;
 
 std::string list_of(const char* topic, size_t wave) {
   return wave == 0 ? topic : fmt::format(".{}-{}", topic, wave);
+}
+
+std::string aborted_payments() {
+  return fmt::format("{}-payments", aborted_list_prefix);
 }
 
 // Writes the lists of one wave after the other.
@@ -79,7 +85,10 @@ void add_waves(WordMaker& make, RunData& data) {
   const std::string first = customers.pay(customers.buy(plenty, 3));
   customers.buy_some(plenty);
   customers.next_wave();
-  customers.pay(customers.place(plenty, 4), "declined");
+  const std::string unpaid = customers.pay(customers.place(plenty, 4), "declined");
+  if (data.lab_version >= 3) {
+    data.lists[aborted_payments()] = {unpaid + ":paid"};
+  }
   customers.pay(declined);
   customers.pay(first);  // it is shipped by now, in whichever order the shop read its topics
   customers.place(plenty, 1, early);
@@ -126,21 +135,12 @@ int doomed_node(const RunData& run) {
   return number_in(run.list(".doomed").at(0), 1, INT_MAX).value_or(1);
 }
 
-// Only the first delay of a topic holds back its records, so the stock gets just one: the longer.
+// A shop that reads its topics one after another waits for each delay, so only the first is a whole hold.
 std::vector<Action> slow_reads(const Model& model, uint64_t before_frame) {
-  constexpr int64_t stock_ms_min = 1500;
-  int64_t stock_ms = stock_ms_min;
   std::vector<Action> due;
-  for (const Action& delay : slow_restores(model, {"orders", "payments"}, before_frame)) {
-    const FiredFault fault(std::get<action::AddFault>(delay).fault);
-    if (fault.plan().topic == "stock") {
-      stock_ms = std::max<int64_t>(stock_ms, fault.plan().after_ms);
-    } else {
-      due.push_back(delay);
-    }
+  for (const RestoredTopic& topic : restored_topics(model, {"orders", "payments"}, before_frame)) {
+    due.push_back(slow_restore(topic, due.empty() ? hold_ms : hold_ms / 2));
   }
-  due.emplace_back(
-      action::AddFault{fmt::format("delay Fetch of stock at request 1 after {} ms", stock_ms)});
   return due;
 }
 
@@ -170,9 +170,10 @@ RunData data_of(uint64_t seed, int version) {
   for (const char* topic : {"shipments", "refunds", "__consumer_offsets", "__transaction_state"}) {
     data.topics.push_back({.name = topic, .replicas = fmt::format("{}", fmt::join(nodes, ":"))});
   }
-  data.faults = {"crash reading orders,payments writing shipments,refunds,*",
-                 "error POLICY_VIOLATION Produce of shipments at request 1 after 6000 ms",
-                 "reject reading orders,payments writing shipments,refunds"};
+  data.faults = {
+      "crash reading orders,payments writing shipments,refunds,*",
+      fmt::format("error POLICY_VIOLATION Produce of shipments at request 1 after {} ms", hold_ms),
+      "reject reading orders,payments writing shipments,refunds"};
   if (version >= 2) {
     data.faults.emplace_back("lose Produce of shipments at request 1");
     data.faults.emplace_back("lose Produce of refunds at request 1");
@@ -191,7 +192,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 2);
+  return data_of(seed, 3);
 }
 
 std::vector<Action> cue(const Model& model) {
@@ -210,7 +211,10 @@ std::vector<Action> cue(const Model& model) {
   }
   const std::vector<std::string>& faults = model.run.faults;
   std::vector<Action> due;
-  if (next == first_wave_of_crashes) {
+  if (next == wave_of_the_abort && model.run.lists.contains(aborted_payments())) {
+    // First, so that a shop has passed it when the wave is settled, and the topic ends with a record.
+    due = {action::SendList{.list = aborted_payments(), .topic = "payments"}};
+  } else if (next == first_wave_of_crashes) {
     due = {action::AddFault{faults.at(0)}};
   } else if (next == first_wave_of_errors) {
     // Alone: a crash or a rejection would stop a commit that runs ahead of the held write.

@@ -63,6 +63,9 @@ inline constexpr Term from_earliest{
 inline constexpr Term no_auto_commit{.usual = "enable.auto.commit=false",
                                      .kafka_python = "enable_auto_commit=False",
                                      .franz_go = "kgo.DisableAutoCommit()"};
+inline constexpr Term read_committed{.usual = "isolation.level=read_committed",
+                                     .kafka_python = "isolation_level='read_committed'",
+                                     .franz_go = "kgo.FetchIsolationLevel(kgo.ReadCommitted())"};
 inline constexpr Term linger{
     .usual = "linger.ms", .kafka_python = "linger_ms", .franz_go = "kgo.ProducerLinger"};
 inline constexpr Term session_timeout{.usual = "session.timeout.ms",

@@ -8,6 +8,7 @@ from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, TopicPartition
 
 BOOTSTRAP = os.environ["BOOTSTRAP"]
 PARTITIONS = [TopicPartition(topic, 0) for topic in ("stock", "orders", "payments", "shipments", "refunds")]
+READING = {"auto_offset_reset": "earliest", "isolation_level": "read_committed", "fetch_max_wait_ms": 50}
 stock: Counter[bytes] = Counter()
 orders: dict[bytes, bytes] = {}
 paid: list[bytes] = []
@@ -32,14 +33,16 @@ def take(topic: str, key: bytes, value: bytes) -> None:
 async def main() -> None:
     async with (
         AIOKafkaProducer(bootstrap_servers=BOOTSTRAP, enable_idempotence=True) as producer,
-        AIOKafkaConsumer(bootstrap_servers=BOOTSTRAP, auto_offset_reset="earliest", fetch_max_wait_ms=50) as consumer,
+        AIOKafkaConsumer(bootstrap_servers=BOOTSTRAP, **READING) as consumer,
     ):
         consumer.assign(PARTITIONS)
-        unread = {partition.topic: end for partition, end in (await consumer.end_offsets(PARTITIONS)).items()}
+        ends = {partition.topic: end for partition, end in (await consumer.end_offsets(PARTITIONS)).items()}
+        unread = {topic for topic, end in ends.items() if end > 0}
         async for record in consumer:  # the grader stops the program; an error ends it, too
             take(record.topic, record.key, record.value)
-            unread[record.topic] -= 1
-            for key in paid if max(unread.values()) <= 0 else ():
+            if record.offset + 1 >= ends[record.topic]:
+                unread.discard(record.topic)
+            for key in () if unread else paid:
                 if key in orders and key not in settled:
                     count, item = orders[key].split()[:2]
                     topic = "shipments" if stock[item] >= int(count) else "refunds"

@@ -38,7 +38,9 @@ public class Main {
   public static void main(String[] args) throws Exception {
     Map<String, Object> settings = Map.of("bootstrap.servers", System.getenv("BOOTSTRAP"));
     var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-    var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+    var reading = new HashMap<>(settings);
+    reading.put("isolation.level", "read_committed");
+    var consumer = new KafkaConsumer<>(reading, new StringDeserializer(), new StringDeserializer());
     var partitions =
         Stream.of("stock", "orders", "payments", "shipments", "refunds")
             .map(topic -> new TopicPartition(topic, 0))
