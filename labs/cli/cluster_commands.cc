@@ -226,6 +226,28 @@ int show_node_log(const Cluster& cluster, const std::string& node, bool follow) 
   return refuse(show_log(log, follow).message);
 }
 
+// Without a majority, a node runs but never becomes ready.
+int await_restart(Cluster& cluster, int node) {
+  const auto missing = cluster.missing_voters(node);
+  if (!missing) {
+    return refuse(missing.error().message);
+  }
+  const auto started = missing->empty() ? cluster.await_node(node) : cluster.await_process(node);
+  if (!started) {
+    return refuse(started.error().message);
+  }
+  if (missing->empty()) {
+    fmt::print("node {} is up\n", node);
+    return 0;
+  }
+  const int other = missing->front();
+  fmt::print("{}", adapted("node {} runs, and waits for a majority of the controllers. It cannot "
+                           "reach node{} {}\nnext: ./lab cluster {}\n",
+                           node, missing->size() > 1 ? "s" : "", fmt::join(*missing, ", "),
+                           cluster.pid(other) == 0 ? fmt::format("restart {}", other) : "heal"));
+  return 0;
+}
+
 // kill, pause, cut, heal, stop, restart.
 int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words,
                 std::optional<RunningLayout> layout) {
@@ -253,9 +275,7 @@ int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words,
   }
   if (words[0] == "restart") {
     layout.reset();  // the node may need a quorum, for which another command must restart a node
-    const int node = std::atoi(words[1].c_str());
-    const auto ready = cluster.await_node(node);
-    return ready ? (fmt::print("node {} is up\n", node), 0) : refuse(ready.error().message);
+    return await_restart(cluster, std::atoi(words[1].c_str()));
   }
   if (words[0] == "cut" || words[0] == "partition") {
     fmt::print("{}\n", cluster.cuts().value_or(""));

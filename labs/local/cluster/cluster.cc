@@ -269,6 +269,31 @@ Result<> Cluster::await_node(int id) {
   return await_broker(*nodes_.at(id).process, log) ? Result<>{} : start_failure(id, log);
 }
 
+Result<> Cluster::await_process(int id) {
+  const fs::path log = folder_of(id) / "server.log";
+  return wait_for_text(log, "from SHUTDOWN to STARTING", *nodes_.at(id).process,
+                       steady_clock::now() + broker_start_max)
+             ? Result<>{}
+             : start_failure(id, log);
+}
+
+Result<std::vector<int>> Cluster::missing_voters(int id) {
+  const std::string cut_links = TRY(cuts());
+  std::vector<int> missing;
+  size_t voters = 0;
+  for (const auto& [other, node] : nodes_) {
+    if (!has_role(node.roles, "controller")) {
+      continue;
+    }
+    ++voters;
+    const std::string link = fmt::format("{}-{}", std::min(id, other), std::max(id, other));
+    if (!node.process || is_paused(node.process->pid()) || cut_links.contains(link)) {
+      missing.push_back(other);
+    }
+  }
+  return 2 * missing.size() >= voters ? missing : std::vector<int>();
+}
+
 // A node that has exited is the cause, although others may still wait for it.
 Result<> Cluster::await_all() {
   const Deadline deadline = steady_clock::now() + broker_start_max;

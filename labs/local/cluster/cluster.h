@@ -79,6 +79,10 @@ class Cluster {
   // Whether a cluster of that many nodes understands the order.
   static Result<> check_order(const std::string& order, int nodes);
   Result<> await_node(int node);
+  // Until a broker has got as far as it can without a majority.
+  Result<> await_process(int node);
+  // The controllers that are down, paused or cut off from the node, if it needs them for a majority.
+  Result<std::vector<int>> missing_voters(int node);
   bool is_ready(int node) const;  // its latest start has got that far
   Result<> check_nodes();  // an Error if a signal that no order sent has ended one
   Result<std::string> cuts();  // "1-2 1-3"
