@@ -56,8 +56,10 @@ services:
       KAFKA_DEFAULT_REPLICATION_FACTOR: 2
       KAFKA_MIN_INSYNC_REPLICAS: 1
       KAFKA_LOG_DIRS: /var/lib/kafka/data
+      KAFKA_KRAFTLAB_LIVE_PATH: /var/lib/kafka/live
     volumes:
       - controller:/var/lib/kafka/data
+      - live:/var/lib/kafka/live
     healthcheck:
       test: /opt/kafka/bin/kafka-metadata-quorum.sh --bootstrap-controller localhost:9093 describe --status >/dev/null
       interval: 2s
