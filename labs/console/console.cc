@@ -18,6 +18,7 @@
 #include "labs/console/cluster/topic_config.h"
 #include "labs/console/cluster/topics.h"
 #include "labs/console/course/upload_limits.h"
+#include "labs/grader/language/language.h"
 
 namespace kraftlab::console {
 namespace {
@@ -33,6 +34,8 @@ json describe_console(ConsoleParts& parts, const Request&) {
           {"labs", !parts.plan.labs.empty()},
           {"why_no_grading", parts.course.why_no_orders()},
           {"layout", parts.plan.layout},
+          {"language", language_of("")},
+          {"languages", catalog_languages()},
           {"cluster", parts.plan.is_cluster}};
 }
 
@@ -72,7 +75,8 @@ constexpr std::array routes = {
           }},
     Route{"POST", "api/quorum/topics",
           [](ConsoleParts& parts, const Request& request) {
-            return create_at_controller(parts.writer, parts.cluster_program(), object_in(request));
+            return create_at_controller(parts.writer, parts.replication, parts.cluster_program(),
+                                        object_in(request));
           }},
     Route{"POST", "api/layout",
           [](ConsoleParts& parts, const Request& request) {
@@ -236,6 +240,16 @@ ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
 std::optional<Answer> Console::admit(Request& request, const Caller& caller) {
   request.is_of_learner = gate_->is_learner(caller);
   return gate_->check(request, caller);
+}
+
+// A console without the labs, as in Compose, has no ./lab beside it.
+Answer Console::refused(const Refusal& refusal) const {
+  if (!parts_.plan.labs.empty() || !refusal.next().contains("./lab")) {
+    return answer_of(refusal);
+  }
+  const char* next = refusal.status() == 503 ? "start the brokers; with Docker: docker compose start"
+                                             : "";
+  return answer_of(Refusal(refusal.status(), refusal.what(), next));
 }
 
 asio::awaitable<Answer> Console::answer(Request request) {

@@ -65,7 +65,7 @@ class Console : public web::Application {
 
   std::optional<Answer> admit(Request& request, const Caller& caller) override;
   asio::awaitable<Answer> answer(Request request) override;
-  Answer refused(const Refusal& refusal) const override { return answer_of(refusal); }
+  Answer refused(const Refusal& refusal) const override;
   std::unique_ptr<web::Feed> follow(const Request& request) override;
   size_t body_max(const Request& request) const override;
 

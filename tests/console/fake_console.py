@@ -13,7 +13,8 @@ from cluster_answers import NO_READINGS
 from support.folders import ROOT
 
 PAGE = ROOT / "labs/console/page"
-TYPES = {".html": "text/html; charset=utf-8", ".mjs": "text/javascript", ".css": "text/css"}
+TYPES = {".html": "text/html; charset=utf-8", ".mjs": "text/javascript", ".css": "text/css",
+         ".po": "text/plain; charset=utf-8"}
 HOST = "http://console.test"
 # As the real console sends it: what the policy forbids must not be needed.
 POLICY = ("default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; "
@@ -29,10 +30,11 @@ class FakeConsole:
         self.sockets = []
         self.answers = {
             "/api/console": {"version": "1", "bootstrap": "127.0.0.1:9092", "read_only": False,
-                             "live": True, "cluster": False},
+                             "live": True, "cluster": False, "language": "en", "languages": ["en", "bn", "ru"]},
             "/api/diagnoses": {"diagnoses": [], "past": [], "clients": [], "groups": [], "summary": ""},
             "/api/live/history": {"entries": [], "rows": []},
             "/api/quorum": {"now": None, "steps": []},
+            "/api/topics": {"topics": []},
             "/api/customers": {"state": "none"},
             "/api/schemas": {"registry": False, "subjects": []},
             "/api/failover": {"slow": False},
@@ -58,6 +60,18 @@ class FakeConsole:
     def asked_with(self, method):
         return [(path, body) for with_method, path, body in self.asked if with_method == method]
 
+    def store_hello(self, first_offset):
+        """The topic `hello` has what the page has sent to it."""
+        address = "/api/topics/hello/records"
+
+        def records():
+            sent = [json.loads(body)["value"] for path, body in self.asked_with("POST") if path == address]
+            return [{"partition": 0, "offset": offset, "timestamp_ms": offset, "value": {"text": text}}
+                    for offset, text in enumerate(sent, first_offset)]
+
+        self.answers["/api/topics"] = lambda _: {"topics": [{"name": "hello"}] if records() else []}
+        self.answers[address] = lambda _: records()[-1] | {"records": records()}
+
     def answer(self, route):
         address = urllib.parse.urlsplit(route.request.url)
         name = urllib.parse.unquote(address.path)
@@ -65,7 +79,7 @@ class FakeConsole:
             asked = name + (f"?{address.query}" if address.query else "")
             self.asked.append((route.request.method, asked, route.request.post_data))
             return self.answer_api(route, name, dict(urllib.parse.parse_qsl(address.query)))
-        file = PAGE / name.lstrip("/")
+        file = (PAGE.parent if name.endswith(".po") else PAGE) / name.lstrip("/")
         if file.suffix not in TYPES or not file.is_file():
             file = PAGE / "index.html"
         route.fulfill(body=file.read_bytes(), headers={"Content-Type": TYPES[file.suffix],

@@ -121,7 +121,7 @@ def test_all_pages_are_reached_with_the_keyboard(console):
         page.keyboard.press(key)
         expect(page).to_have_url(re.compile(f"test{path}$"))
     page.keyboard.press("?")
-    expect(page.get_by_role("dialog", name="Keys")).to_be_visible()
+    expect(page.get_by_role("dialog", name="Keyboard")).to_be_visible()
     page.keyboard.press("Escape")
     expect(page.get_by_role("dialog")).to_have_count(0)
 

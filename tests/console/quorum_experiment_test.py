@@ -8,9 +8,10 @@ import urllib.request
 import pytest
 from experiment_page import SLOW, button
 from playwright.sync_api import expect
-from real_console import RealConsole, lab_command
+from real_console import lab_command, three_nodes
 
-from support import nodes, own_tools
+from support import own_tools
+from support.clusters import wait_until
 
 ROUNDS = [
     (
@@ -126,19 +127,49 @@ def step_through_the_election(page, number):
 def test_each_round_gives_its_result(tmp_path, new_page, times):
     page = new_page(viewport={"width": 1366, "height": 768})
     page.on("pageerror", lambda error: pytest.fail(str(error)))
-    port = nodes.free_block(3)
-    lab_command(tmp_path, "cluster", 3, "--port", port)
-    bootstrap = ",".join(f"127.0.0.1:{port + node}" for node in range(3))
-    options = ("--cluster", "--bootstrap", bootstrap, "--live", str(tmp_path / "cluster/live"))
-    try:
-        with RealConsole(tmp_path, *options) as console:
-            page.goto(f"{console.address}/quorum")
-            for _ in range(times):
-                button(page, "Start (the experiment|over)").click()
-                for number in (1, 2, 3):
-                    take_round(page, number)
-                    compare_picture_with_files(tmp_path, console.address)
-                    step_through_the_election(page, number)
-                    button(page, "(Next round|Finish)").click()
-    finally:
-        lab_command(tmp_path, "cluster", "reset")
+    with three_nodes(tmp_path) as console:
+        page.goto(f"{console.address}/quorum")
+        for _ in range(times):
+            button(page, "Start (the experiment|over)").click()
+            for number in (1, 2, 3):
+                take_round(page, number)
+                compare_picture_with_files(tmp_path, console.address)
+                step_through_the_election(page, number)
+                button(page, "(Next round|Finish)").click()
+
+
+@pytest.mark.timeout(900)
+def test_two_rounds_work_on_nodes_that_the_console_cannot_control(tmp_path, new_page):
+    """As in compose/three-controllers. The test does in a terminal what the guide asks for."""
+
+    def obey(asked, command):
+        wanted = re.compile(rf"{asked} node (\d) in a terminal")
+        found = wait_until(lambda: wanted.search(guide.inner_text()), f"the guide says: {asked}", 120, interval=0.3)
+        lab_command(tmp_path, "cluster", command, found[1])
+        expect(guide).not_to_contain_text(found[0], **SLOW)
+        return found[1]
+
+    page = new_page(viewport={"width": 1366, "height": 768})
+    page.on("pageerror", lambda error: pytest.fail(str(error)))
+    guide = page.get_by_role("region", name="Experiment")
+    with three_nodes(tmp_path, is_controlled=False) as console:
+        page.goto(f"{console.address}/quorum")
+        button(guide, "Start the experiment").click()
+        button(guide, "Skip the question").click()
+        obey("Kill", "kill")
+        button(guide, "Create a topic").click()
+        leader = obey("Kill", "kill")
+        obey("Restart", "restart")
+        expect(guide).to_contain_text(re.compile(ROUNDS[0][2]), **SLOW)
+
+        button(guide, "Next round").click()
+        button(guide, "Skip the question").click()
+        expect(guide).to_contain_text(f"Node {leader} does not respond. The round needs all nodes")
+        lab_command(tmp_path, "cluster", "restart", leader)
+        button(guide, r"Create a topic on node \d").click(**SLOW)
+        killed = [obey("Kill", "kill"), obey("Kill", "kill")]
+        button(guide, "Produce a record.*").click(**SLOW)
+        expect(guide).to_contain_text("Restore all nodes in a terminal", **SLOW)
+        for node in killed:
+            lab_command(tmp_path, "cluster", "restart", node)
+        expect(guide).to_contain_text(re.compile(f"In your run.*{ROUNDS[2][2]}"), **SLOW)

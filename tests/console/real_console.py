@@ -7,6 +7,7 @@ Graded runs in `folder` are shown at /runs: support/grading.py makes one. KRAFTL
 takes the page's files from there, not those that were compiled in.
 """
 
+import contextlib
 import pathlib
 import subprocess
 
@@ -40,3 +41,17 @@ class RealConsole:
 def lab_command(folder, *words):
     subprocess.run([LABS, *map(str, words)], env=environment_of(folder), check=True, timeout=240,
                    stdin=subprocess.DEVNULL)
+
+
+@contextlib.contextmanager
+def three_nodes(folder, is_controlled=True):
+    """./lab cluster 3, and its console."""
+    port = nodes.free_block(3)
+    lab_command(folder, "cluster", 3, "--port", port)
+    bootstrap = ",".join(f"127.0.0.1:{port + node}" for node in range(3))
+    options = ["--bootstrap", bootstrap, "--live", folder / "cluster/live", *["--cluster"] * is_controlled]
+    try:
+        with RealConsole(folder, *options) as console:
+            yield console
+    finally:
+        lab_command(folder, "cluster", "reset")

@@ -180,8 +180,7 @@ def test_a_teachers_lab_needs_no_titles_examples_or_steps(has_steps, tmp_path, p
 
 
 def test_the_first_page_sends_its_suggestion_and_leads_on(console):
-    console.answers["/api/topics"] = {"topics": [{"name": "hello"}]}
-    console.answers["/api/topics/hello/records"] = {"partition": 0, "offset": 7}
+    console.store_hello(first_offset=7)
     console.open("/start")
     page = console.page
     button(page, "Send").click()
@@ -204,6 +203,9 @@ def test_without_the_labs_no_page_names_their_command(new_page, node):
             ("/start", "Experiments"),
             ("/", "Nothing is recorded"),
             ("/cluster", "Cluster"),
+            ("/experiments", "It needs compose/three-controllers/docker-compose.yml"),
+            ("/cluster?experiment", "docker compose -f compose/two-brokers/docker-compose.yml up -d"),
+            ("/quorum", "docker compose -f compose/three-controllers/docker-compose.yml up -d"),
             ("/schemas", "no schema registry"),
         ):
             page.goto(console.address + address)

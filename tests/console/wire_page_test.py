@@ -12,8 +12,7 @@ def talk_of(console):
 
 
 def test_newcomer_sends_a_first_message_and_sees_it(console):
-    console.answers["/api/topics/hello/records"] = {"partition": 0, "offset": 0}
-    console.answers["/api/topics"] = {"topics": []}
+    console.store_hello(first_offset=0)
     console.open("/")
     page = console.page
     page.get_by_text("The same in a terminal").click()

@@ -162,7 +162,9 @@ def test_another_address_than_loopback_needs_the_token():
 def test_a_broker_that_does_not_answer_is_named():
     with Console() as console:
         refused = console.json("GET", "/api/topics", status=503)
-        assert console.bootstrap in refused["error"] and refused["next"]
+        assert console.bootstrap in refused["error"]
+        for path in ("/api/topics", "/api/cluster"):  # a console without the labs, as in Compose
+            assert console.json("GET", path, status=503)["next"] == "start the brokers; with Docker: docker compose start"
 
 
 def test_a_broker_that_hangs_delays_only_those_who_ask_it():

@@ -20,6 +20,11 @@ CATALOGS = [
     for language in languages_of(folder)
 ]
 KEYWORDS = ["-k", "-kmsg", "-kmsgid", "-kplural:1,2", "-kcounting:1,1"]  # language/message.h
+XGETTEXT = ["xgettext", "--from-code=UTF-8", "-o-", "-k"]
+# Russian has all labels of the console. Bengali has those of the course, the first page and the quorum's experiment.
+IN_EACH_LANGUAGE = """pages course/* places/lab* places/note places/start places/quorum parts/question parts/copyable
+    parts/verdict parts/language_menu experiments/guide experiments/requirements experiments/quorum_rounds quorum/legend
+    quorum/live_timeline"""
 
 
 def entries_from(*command):
@@ -35,11 +40,17 @@ def entries_from(*command):
     return entries
 
 
+def labels_in(modules):
+    """page/labels.mjs"""
+    users = [file for file in modules if "labels.mjs'" in file.read_text()]
+    return set(entries_from(*XGETTEXT, "--language=JavaScript", "-kt", "-kplural:1,2", *users))
+
+
 @functools.cache
 def messages_of(folder):
-    if folder == CONSOLE:  # page/labels.mjs
-        pages = [file for file in folder.rglob("*.mjs") if "labels.mjs'" in file.read_text()]
-        return set(entries_from("xgettext", "--language=JavaScript", "--from-code=UTF-8", "-o-", "-k", "-kt", *pages))
+    if folder == CONSOLE:
+        phrases = (ROOT / "labs/grader/story").glob("quorum*.cc")  # story/phrase.h
+        return labels_in(folder.rglob("*.mjs")) | set(entries_from(*XGETTEXT, "--language=C++", "-kphrase", *phrases))
     if folder == GRADER:
         sources = [
             file
@@ -71,7 +82,10 @@ def arguments_in(text):
 @pytest.mark.parametrize("folder, language", CATALOGS)
 def test_each_message_has_a_translation(folder, language):
     catalog = catalog_of(folder, language) | ({} if folder == CONSOLE else catalog_of(GRADER, language))
-    missing = sorted(repr(key[0]) for key in messages_of(folder) if not all(catalog.get(key, [""])))
+    wanted = messages_of(folder)
+    if folder == CONSOLE and language != "ru":
+        wanted = labels_in(file for name in IN_EACH_LANGUAGE.split() for file in folder.glob(f"page/{name}.mjs"))
+    missing = sorted(repr(key[0]) for key in wanted if not all(catalog.get(key, [""])))
     assert not missing, f"{folder / language}.po lacks:\n" + "\n".join(missing)
 
 

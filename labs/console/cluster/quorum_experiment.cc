@@ -11,6 +11,21 @@
 #include "protocol/api/19_create_topics.h"
 
 namespace kraftlab::console {
+namespace {
+
+// As a leader has last described the voter. No leader may be left now.
+HostPort described_address_of(Replication& replication, int64_t node) {
+  json quorum = replication.look({}, {}).last_quorum;
+  for (const json& voter : quorum["voters"]) {
+    if (voter["id"] == node && voter.contains("host")) {
+      return {voter["host"].get<std::string>(), voter["port"].get<uint16_t>()};
+    }
+  }
+  throw Refusal(409, fmt::format("no leader has named node {} as a voter with an address", node),
+                "start a majority of the controllers");
+}
+
+}  // namespace
 
 json describe_quorum_status(const std::filesystem::path& program, int64_t node) {
   controller_address_of(program, node);
@@ -19,8 +34,8 @@ json describe_quorum_status(const std::filesystem::path& program, int64_t node) 
   return {{"output", run_labs_program({.arguments = words}).text}};
 }
 
-json create_at_controller(KafkaCalls& client, const std::filesystem::path& program,
-                          const json& wanted) {
+json create_at_controller(KafkaCalls& client, Replication& replication,
+                          const std::filesystem::path& program, const json& wanted) {
   const int64_t node = number_field(wanted, "node", 1, INT32_MAX);
   const auto broker = static_cast<int32_t>(number_field(wanted, "broker", 1, INT32_MAX));
   const bool cuts = flag_field(wanted, "cut").value_or(false);
@@ -34,7 +49,8 @@ json create_at_controller(KafkaCalls& client, const std::filesystem::path& progr
   topic.num_partitions = -1;
   topic.replication_factor = -1;
   topic.assignments.emplace_back().broker_ids = {broker};
-  const HostPort controller = controller_address_of(program, node);
+  const HostPort controller = program.empty() ? described_address_of(replication, node)
+                                              : controller_address_of(program, node);
   if (cuts) {
     order_cluster(program, "cut", {{"node", node}});
   }

@@ -1,11 +1,12 @@
-// What the experiment with the quorum does to the controllers of ./lab cluster. `program` is
-// kraftlab; it is empty if the nodes are not those of ./lab cluster.
+// What the experiment with the quorum does to the controllers. `program` is kraftlab; it is empty
+// if the nodes are not those of ./lab cluster.
 #pragma once
 
 #include <cstdint>
 #include <filesystem>
 
 #include "labs/console/cluster/kafka_calls.h"
+#include "labs/console/cluster/replication.h"
 #include "labs/console/server/http.h"
 
 namespace kraftlab::console {
@@ -18,7 +19,7 @@ json describe_quorum_status(const std::filesystem::path& program, int64_t node);
 // so two clicks would have to be quick. Returns Kafka's {"error"}, or null there.
 //
 // A broker would forward the request again and again, and so could create the topic much later.
-json create_at_controller(KafkaCalls& client, const std::filesystem::path& program,
-                          const json& wanted);
+json create_at_controller(KafkaCalls& client, Replication& replication,
+                          const std::filesystem::path& program, const json& wanted);
 
 }  // namespace kraftlab::console

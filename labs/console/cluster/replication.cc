@@ -50,10 +50,19 @@ json quorum_at(KafkaCalls& client, const HostPort& broker) {
     end = std::max(end, voter.log_end_offset);
     now_ms = std::max(now_ms, voter.last_fetch_timestamp);
   }
+  json voters = replicas_of_quorum(quorum.current_voters, end, now_ms);
+  for (json& voter : voters) {
+    for (const auto& node : reply.message.nodes) {
+      if (voter["id"] == node.node_id && !node.listeners.empty()) {
+        voter["host"] = node.listeners[0].host;
+        voter["port"] = node.listeners[0].port;
+      }
+    }
+  }
   return {{"leader", quorum.leader_id},
           {"epoch", quorum.leader_epoch},
           {"high_watermark", quorum.high_watermark},
-          {"voters", replicas_of_quorum(quorum.current_voters, end, now_ms)},
+          {"voters", std::move(voters)},
           {"observers", replicas_of_quorum(quorum.observers, end, now_ms)}};
 }
 

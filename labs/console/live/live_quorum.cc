@@ -1,5 +1,9 @@
 #include "labs/console/live/live_quorum.h"
 
+#include <fmt/format.h>
+
+#include <chrono>
+#include <string_view>
 #include <utility>
 
 namespace kraftlab::console {
@@ -16,7 +20,10 @@ std::string LiveQuorum::timeline(const std::filesystem::path& folder, int64_t fr
   for (const kafka::evidence::Entry& entry : unsettled_) {
     whole.take(entry);
   }
-  return whole.json(from_us);
+  const auto clock = std::chrono::system_clock::now().time_since_epoch();
+  return fmt::format(R"({{"clock_us":{},{})",
+                     std::chrono::duration_cast<std::chrono::microseconds>(clock).count(),
+                     std::string_view(whole.json(from_us)).substr(1));
 }
 
 void LiveQuorum::add(std::vector<kafka::evidence::Entry> entries) {

@@ -21,7 +21,8 @@ namespace kraftlab::console {
 
 class LiveQuorum {
  public:
-  // `folder` is empty if nothing is recorded. Returns the steps from `from_us` on.
+  // `folder` is empty if nothing is recorded. Returns the steps from `from_us` on, and the time as
+  // `clock_us`: a recording does not say how long ago it ended.
   std::string timeline(const std::filesystem::path& folder, int64_t from_us);
 
  private:

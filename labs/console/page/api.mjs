@@ -35,6 +35,7 @@ async function ask(path, options) {
 export const json = (response) => response.json();
 const open = (path) => ask(path, { headers: { Accept: 'application/json' } });
 export const get = (path) => open(path).then(json);
+export const getText = (path) => ask(path, {}).then((response) => response.text());
 
 export const send = (method, path, body) =>
   ask(path, { method, headers: { 'Content-Type': 'application/json' },

@@ -1,63 +1,18 @@
-// The page: its head, the place that the address names, and the keys. All state that is worth a link
-// is in the address.
+// The page: its head, the place that the address names (pages.mjs), and the keys.
 //
-//   /start                 a first message              places/start.mjs
-//   /labs, /lab/NN         the course, and one lab      places/labs.mjs, places/lab.mjs
-//   /notes/NAME.md         a note                       places/note.mjs
-//   /                      Wire: the broker, live       places/wire.mjs
-//   /t, /t/NAME/P/OFFSET   topics and their messages    places/topics.mjs, places/topic.mjs
-//   /t/NAME/config         a topic's configuration      places/topic_config.mjs
-//   /groups, /groups/ID    consumer groups              places/groups.mjs
-//   /experiments           all guided experiments       places/experiments.mjs
-//   /experiment            the experiment with groups   places/experiment.mjs
-//   /quorum                the experiment with votes    places/quorum.mjs
-//   /cluster               nodes, leaders, the network  places/cluster.mjs
-//   /runs, /run/ID#f23     graded runs                  places/runs.mjs, places/run.mjs
-//   /diagnoses             why a client has a problem   places/diagnoses.mjs
-//   /acls                  who may do what              places/acls.mjs
-//   /schemas/NAME/VERSION  subjects and their versions  places/schemas.mjs, places/subject.mjs
-//
-// A place is made with (app, parts of the path). It has view(), and may have title, labels,
+// A place is made with (app, parts of the path). It has view(), and may have title,
 // key(name), which is true if it used the key, moved(), for a new #hash, and close().
-import { ApiError, askEarly, get } from './api.mjs';
+import { ApiError, askEarly, get, getText } from './api.mjs';
 import { Diagnoses } from './diagnoses.mjs';
-import { experiments } from './experiments/catalog.mjs';
-import { useLabels } from './labels.mjs';
+import { preferredLanguage, shownLanguage, t, useCatalog } from './labels.mjs';
+import { pageAt, partsOf, tabs } from './pages.mjs';
+import { languageMenu } from './parts/language_menu.mjs';
 import { menu } from './parts/menu.mjs';
 import { draw, h, styled, whenSizesChange } from './view.mjs';
 
-const places = {
-  '': () => import('./places/wire.mjs'),
-  t: (parts) =>
-    styled(parts[1] === 'config' ? import('./places/topic_config.mjs')
-      : parts.length > 0 ? import('./places/topic.mjs') : import('./places/topics.mjs')),
-  start: () => styled(import('./places/start.mjs')),
-  groups: () => styled(import('./places/groups.mjs')),
-  experiment: () => styled(import('./places/experiment.mjs')),
-  experiments: () => styled(import('./places/experiments.mjs')),
-  quorum: () => styled(import('./places/quorum.mjs')),
-  cluster: () => styled(import('./places/cluster.mjs')),
-  runs: () => styled(import('./places/runs.mjs')),
-  acls: () => styled(import('./places/acls.mjs')),
-  diagnoses: () => styled(import('./places/diagnoses.mjs')),
-  schemas: (parts) => styled(parts.length > 0 ? import('./places/subject.mjs') : import('./places/schemas.mjs')),
-  run: () => import('./places/run.mjs'),
-  labs: () => styled(import('./places/labs.mjs')),
-  lab: () => styled(import('./places/lab.mjs')),
-  notes: () => styled(import('./places/note.mjs')),
-};
-const missing = () => styled(import('./places/missing.mjs'));
 // Chromium drops its requests when the machine gets a new network, as from `docker compose up`.
 const notArrived = (error) => ({
-  error: new ApiError(error.message, 'Reload the page. If the console has stopped, start it with ./lab console', 0) });
-// The navigation has three parts: for learning, for looking at the cluster, and behind "More".
-const learning = [['/labs', 'Labs'], ['/experiments', 'Experiments'], ['/notes/README.md', 'Notes']];
-const looking = [['/', 'Wire'], ['/t', 'Topics'], ['/groups', 'Groups'], ['/cluster', 'Cluster']];
-const more = [['/runs', 'Runs'], ['/acls', 'ACLs'], ['/schemas', 'Schemas']];
-const by_digit = [learning[0], ...looking, ...more, learning[1], learning[2]];
-const needs_labs = ['/labs', '/notes/README.md', '/runs'];
-const tabOf = { ...Object.fromEntries(experiments.map(({ address }) => [address, '/experiments'])),
-                '/cluster': '/cluster', '/run': '/runs', '/lab': '/labs', '/notes': '/notes/README.md' };
+  error: new ApiError(error.message, t('Reload the page. If the console has stopped, start it with ./lab console'), 0) });
 
 const patience_ms = 300;  // the old place stays so long while the next one asks the server
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -88,7 +43,6 @@ class App {
   }
 
   draw() {
-    useLabels(this.place?.labels ?? {});
     let isStale = true;
     whenSizesChange(() => { isStale = true; });
     for (let round = 0; isStale && round < 3; ++round) {  // a first drawing learns the sizes
@@ -109,33 +63,58 @@ class App {
   }
 
   head() {
-    const here = `/${location.pathname.split('/')[1]}`;
-    const isHere = (path) => path === (tabOf[here] ?? here);
-    const links = (tabs, look) => tabs
-      .filter(([path]) => !needs_labs.includes(path) || this.console.labs !== false)
-      .map(([path, name]) => h('a', { href: path, class: look, 'aria-current': isHere(path) ? 'page' : undefined }, name));
-    const [, chosen = 'More'] = more.find(([path]) => isHere(path)) ?? [];
+    const here = pageAt(location.pathname).tab ?? `/${location.pathname.split('/')[1]}`;
+    const shown = tabs().filter(({ needsLabs }) => !needsLabs || this.console.labs !== false);
+    const links = (wanted, look) => shown.filter(({ group }) => group === wanted).map(({ address, name }) =>
+      h('a', { href: address, class: look, 'aria-current': address === here ? 'page' : undefined }, name));
+    const chosen = shown.find(({ group, address }) => group === 'more' && address === here);
+    const { languages } = this.console;
     return h('header', null,
       h('a', { class: 'name', href: '/start' }, 'kraftlab'),
       h('div', { class: 'about' }, this.place?.about?.()),
-      this.console.read_only && h('span', { class: 'tag' }, 'read-only'),
+      this.console.read_only && h('span', { class: 'tag' }, t('read-only')),
       this.diagnoses.counter(),
-      h('nav', { 'aria-label': 'Pages' }, links(learning, 'first'), h('span', { class: 'between-tabs' }), links(looking),
-        menu('more-pages', { sign: `${chosen} ▾`, class: chosen === 'More' ? '' : 'chosen' }, links(more))),
-      h('button', { class: 'theme', title: 'Light or dark (d)', onclick: switchTheme,
-                    'aria-label': 'Switch between light and dark' }, '◐'));
+      h('nav', { key: 'pages', 'aria-label': t('Pages') }, links('learning', 'first'), h('span', { class: 'between-tabs' }), links('looking'),
+        menu('more-pages', { sign: `${chosen?.name ?? t('More')} ▾`, class: chosen ? 'chosen' : '' }, links('more'))),
+      languages && !this.place?.languageChoice && languageMenu(languages, shownLanguage(), (code) => this.setLanguage(code)),
+      h('button', { key: 'theme', class: 'theme', title: t('Light or dark (d)'), onclick: switchTheme,
+                    'aria-label': t('Switch between light and dark') }, '◐'));
+  }
+
+  // Asks the console what it is, and for the labels in the reader's language.
+  async inform() {
+    this.console = await get('/api/console');
+    await this.loadLabels();
+    this.place?.informed?.();
+  }
+
+  async loadLabels() {
+    const wanted = () => preferredLanguage() || this.console.language;
+    const code = wanted();
+    const hasCatalog = code !== 'en' && this.console.languages?.includes(code);
+    const catalog = hasCatalog ? await getText(`/${code}.po`) : '';
+    if (code !== wanted()) return;  // the reader has chosen again
+    useCatalog(hasCatalog ? code : 'en', catalog);
+    document.documentElement.lang = shownLanguage();
+    this.redraw();
+  }
+
+  setLanguage(code) {
+    localStorage.setItem('language', code);
+    this.translated = this.try(() => this.loadLabels());
   }
 
   async open() {
-    const [kind, ...parts] = location.pathname.split('/').slice(1).map(decodeURIComponent);
+    const [, ...parts] = partsOf(location.pathname).map(decodeURIComponent);
     const turn = ++this.opened;
     askEarly();
-    const module = await (Object.hasOwn(places, kind) ? places[kind] : missing)(parts.filter(Boolean))
-      .catch(notArrived);
+    const { module: name, isPlain } = pageAt(location.pathname);
+    const loading = import(`./places/${name}.mjs`);
+    const module = await (isPlain ? loading : styled(loading)).catch(notArrived);
     if (turn !== this.opened) return;  // the reader is elsewhere already
     this.fail(module.error ?? null);
     if (module.error) return;
-    const place = new module.default(this, parts.filter(Boolean));
+    const place = new module.default(this, parts);
     await Promise.race([place.ready, pause(this.place ? patience_ms : 0)]);
     if (turn !== this.opened) {
       place.close?.();
@@ -178,10 +157,10 @@ class App {
 
 // A console without labs, as in Compose, was not started by a command of the labs.
 const errorView = (error, { labs }, close) =>
-  h('div', { class: 'error-bar', role: 'alert' }, h('b', null, `✕ ${error.message}`),
-    error.next && h('span', null,
-      labs === false && error.status === 0 ? 'Check that it is running, and reload the page' : error.next),
-    h('button', { class: 'aside', onclick: close }, 'Close'));
+  h('div', { class: 'error-bar', role: 'alert' }, h('b', { lang: 'en' }, `✕ ${error.message}`),
+    error.next && h('span', { lang: 'en' },
+      labs === false && error.status === 0 ? t('Check that it is running, and reload the page') : error.next),
+    h('button', { class: 'aside', onclick: close }, t('Close')));
 
 function switchTheme() {
   const root = document.documentElement;
@@ -214,14 +193,14 @@ addEventListener('popstate', () => {
 addEventListener('keydown', (event) => {
   const isTyping = /^(INPUT|TEXTAREA|SELECT)$/.test(event.target.tagName) && event.target.type !== 'checkbox';
   if (isTyping || event.ctrlKey || event.metaKey || event.altKey || app.help) return;
-  const tab = '0123456789'.indexOf(event.key);
+  const tab = tabs().find(({ key }) => key === event.key);
   if (event.key === '?') {
     styled(import('./help.mjs')).then(({ helpDialog }) => {
       app.help = helpDialog;
       app.redraw();
     });
   } else if (event.key === 'd') switchTheme();
-  else if (tab >= 0 && event.key !== '') app.go(by_digit[tab][0]);
+  else if (tab) app.go(tab.address);
   else if (!app.place?.key?.(event.key, event)) return;
   event.preventDefault();
 });
@@ -230,9 +209,4 @@ const theme = localStorage.getItem('theme');
 if (theme) document.documentElement.dataset.theme = theme;
 app.redraw();  // the head, while the place is loaded
 app.open();
-get('/api/console').then((answer) => {
-  app.console = answer;
-  app.diagnoses.follow();
-  app.place?.informed?.();
-  app.redraw();
-}, (error) => app.fail(error));
+app.translated = app.inform().then(() => { app.diagnoses.follow(); }, (error) => app.fail(error));

@@ -1,8 +1,8 @@
 // The diagnoses of the live recording (notes/manual/diagnoses.md). Every page shows their number, and
 // the page of a group or topic shows its own.
 import { get, path } from './api.mjs';
-import { withCode } from './labels.mjs';
-import { clock, count } from './model/text.mjs';
+import { plural, t, withCode } from './labels.mjs';
+import { clock } from './model/text.mjs';
 import { copyable } from './parts/copyable.mjs';
 import { h } from './view.mjs';
 
@@ -55,8 +55,9 @@ export class Diagnoses {
     const all = this.report.diagnoses;
     const problems = all.filter(({ level }) => level === 'problem').length;
     const clients = this.clientCount();
-    const calm = all.length > 0 ? count(all.length, 'diagnosis', 'diagnoses') : count(clients, 'client');
-    const text = problems > 0 ? `✕ ${count(problems, 'problem')}` : calm;
+    const calm =
+      all.length > 0 ? plural('{} diagnosis', '{} diagnoses', all.length) : plural('{} client', '{} clients', clients);
+    const text = problems > 0 ? `✕ ${plural('{} problem', '{} problems', problems)}` : calm;
     const props = { key: 'diagnoses', class: `counter ${problems > 0 ? 'bad' : ''}`, href: '/diagnoses' };
     return all.length + clients > 0 && h('a', props, text);
   }
@@ -75,16 +76,18 @@ export class Diagnoses {
     const hasTopicPage = !['unknown-topic', 'replication-factor'].includes(code);
     return h(
       'div',
-      { class: `diagnosis ${level}`, 'data-code': code },
+      { class: `diagnosis ${level}`, 'data-code': code, lang: 'en' },
       h('p', null, h('b', null, level === 'problem' && '✕ ', withCode(title)), withCode(text.slice(title.length))),
       command && copyable(command),
       h(
         'p',
         { class: 'sources' },
         requests.map(({ api, time_us: time }) => link(`/#r${time}`, `${api} at ${clock(time / 1000)}`)),
-        group && link(path('groups', group), 'Its group'),
-        topic && hasTopicPage && link(path('t', topic), 'Its topic'),
-        this.app.console.labs === false ? h('span', null, `Read on: ${note}`) : link(`/${note}`, 'Read the note'),
+        group && link(path('groups', group), t('Its group')),
+        topic && hasTopicPage && link(path('t', topic), t('Its topic')),
+        this.app.console.labs === false
+          ? h('span', null, t('Read on: {}', note))
+          : link(`/${note}`, t('Read the note')),
       ),
     );
   }

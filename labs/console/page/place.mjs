@@ -6,6 +6,9 @@
  *              layout?: string, cluster?: boolean, why_no_grading?: string }} console
  *   empty until the server has answered
  * @property {() => void} redraw
+ * @property {() => Promise<void>} inform
+ * @property {(code: string) => void} setLanguage
+ * @property {Promise<unknown>} translated the labels are in the reader's language then
  * @property {(text: string) => unknown} waiting
  * @property {<T>(work: () => Promise<T>) => Promise<T | undefined>} try
  */

@@ -14,12 +14,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::array<std::pair<std::string_view, const char*>, 9> types = {{
+constexpr std::array<std::pair<std::string_view, const char*>, 10> types = {{
     {".html", "text/html; charset=utf-8"},
     {".mjs", "text/javascript; charset=utf-8"},
     {".js", "text/javascript; charset=utf-8"},
     {".css", "text/css; charset=utf-8"},
     {".json", "application/json"},
+    {".po", "text/plain; charset=utf-8"},
     {".svg", "image/svg+xml"},
     {".png", "image/png"},
     {".ico", "image/x-icon"},
@@ -32,37 +33,48 @@ const char* type_of(std::string_view name) {
   return found == types.end() ? nullptr : found->second;
 }
 
-// The places of app.mjs, with the number of parts that their addresses have.
-struct PagePlace {
-  std::string_view name;
-  size_t parts_min;
-  size_t parts_max;
-};
+std::optional<std::string_view> embedded_file(std::string_view name) {
+  for (const EmbeddedFile& file : embedded_files()) {
+    if (file.name == name) {
+      return std::string_view(file.begin, file.end);
+    }
+  }
+  return std::nullopt;
+}
 
-constexpr auto page_places = std::to_array<PagePlace>({
-    {"start", 1, 1},
-    {"experiments", 1, 1},
-    {"t", 1, 4},
-    {"groups", 1, 2},
-    {"cluster", 1, 1},
-    {"experiment", 1, 1},
-    {"quorum", 1, 1},
-    {"runs", 1, 1},
-    {"run", 2, 2},
-    {"acls", 1, 1},
-    {"schemas", 1, 3},
-    {"labs", 1, 1},
-    {"lab", 2, SIZE_MAX},
-    {"notes", 2, SIZE_MAX},
-});
+// The patterns that follow "path: '" in pages.mjs, which explains them.
+std::vector<std::string> page_patterns() {
+  constexpr std::string_view opening = "path: '/";
+  const std::string_view table = embedded_file("pages.mjs").value_or("");
+  std::vector<std::string> patterns;
+  for (size_t at = table.find(opening); at != std::string_view::npos;
+       at = table.find(opening, at)) {
+    at += opening.size();
+    patterns.emplace_back(table.substr(at, table.find('\'', at) - at));
+  }
+  return patterns;
+}
+
+bool has_page_pattern(const std::vector<std::string>& path, std::string_view pattern) {
+  for (const std::string& asked : path) {
+    const std::string_view part = pattern.substr(0, pattern.find('/'));
+    if (part == "**") {
+      return true;
+    }
+    if (pattern.empty() || (part != "*" && part != "?" && part != asked)) {
+      return false;
+    }
+    pattern.remove_prefix(std::min(part.size() + 1, pattern.size()));
+  }
+  return pattern.empty() || pattern.starts_with('?');
+}
 
 // "/orders.js" is a file; "/t/orders.js/0" is a topic's place in the page.
 bool is_place(const Request& request) {
-  const size_t parts = request.path.size();
-  return parts == 0 || std::ranges::any_of(page_places, [&](const PagePlace& place) {
-           return place.name == request.path[0] && parts >= place.parts_min &&
-                  parts <= place.parts_max;
-         });
+  static const std::vector<std::string> patterns = page_patterns();
+  return std::ranges::any_of(patterns, [&](const std::string& pattern) {
+    return has_page_pattern(request.path, pattern);
+  });
 }
 
 // For a string of JavaScript in any kind of quotes.
@@ -97,15 +109,21 @@ std::optional<std::string> PageFiles::read(const std::string& name) const {
   if (name.starts_with("codemirror/")) {
     return page_file_at("/usr/share/javascript" / fs::path(name));
   }
+  const std::string file = name.ends_with(".po") ? "../" + name : name;
   if (!folder_.empty()) {
-    return page_file_at(folder_ / name);
+    return page_file_at(folder_ / file);
   }
+  return std::optional<std::string>(embedded_file(file));
+}
+
+std::vector<std::string> catalog_languages() {
+  std::vector<std::string> languages(1, "en");
   for (const EmbeddedFile& file : embedded_files()) {
-    if (file.name == name) {
-      return std::string(file.begin, file.end);
+    if (const fs::path name = file.name; name.extension() == ".po") {
+      languages.push_back(name.stem());
     }
   }
-  return std::nullopt;
+  return languages;
 }
 
 Answer PageFiles::answer(const Request& request) const {
@@ -118,9 +136,10 @@ Answer PageFiles::answer(const Request& request) const {
   if (!content) {
     throw Refusal(404, fmt::format("the console has nothing at /{}", name), "open /");
   }
+  const bool is_adapted = name.ends_with(".mjs") || name.ends_with(".po");
   return {.status = is_known || is_file ? 200 : 404,
           .type = type,
-          .body = name.ends_with(".mjs") ? adapted_script(*content) : *content};
+          .body = is_adapted ? adapted_script(*content) : *content};
 }
 
 }  // namespace kraftlab::console

@@ -1,6 +1,10 @@
-# Writes page_files.cc into the build folder: the files below labs/console/page, as bytes of the program.
+# Writes page_files.cc into the build folder: the files below labs/console/page and the catalogs,
+# as bytes of the program.
 file(GLOB_RECURSE PAGE_FILES CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/labs/console/page
      ${CMAKE_SOURCE_DIR}/labs/console/page/*)
+file(GLOB PAGE_CATALOGS CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/labs/console/page
+     ${CMAKE_SOURCE_DIR}/labs/console/*.po)
+list(APPEND PAGE_FILES ${PAGE_CATALOGS})
 list(SORT PAGE_FILES)
 set(PAGE_BYTES)
 set(PAGE_NAMES)
@@ -8,7 +12,7 @@ set(PAGE_TABLE)
 set(PAGE_PATHS)
 set(number 0)
 foreach(name ${PAGE_FILES})
-  set(path ${CMAKE_SOURCE_DIR}/labs/console/page/${name})
+  cmake_path(SET path NORMALIZE ${CMAKE_SOURCE_DIR}/labs/console/page/${name})
   list(APPEND PAGE_PATHS ${path})
   file(MD5 ${path} checksum)  # ccache does not see what .incbin reads, so the source must change, too
   string(APPEND PAGE_NAMES "static_assert(true, \"${checksum}\");\n")

@@ -15,11 +15,14 @@ namespace kraftlab::console {
 
 // A file as it was compiled in. The list is in page_files.cc of the build folder.
 struct EmbeddedFile {
-  const char* name;  // "index.html", "lib/x.mjs"
+  const char* name;  // "index.html", "lib/x.mjs", "../ru.po"
   const char* begin;
   const char* end;
 };
 std::vector<EmbeddedFile> embedded_files();
+
+// "en", and those for which the page has a catalog at /LANGUAGE.po.
+std::vector<std::string> catalog_languages();
 
 class PageFiles {
  public:

@@ -1,7 +1,6 @@
 #include "labs/grader/story/quorum_state.h"
 
 #include <algorithm>
-#include <array>
 #include <string_view>
 
 namespace kraftlab {
@@ -15,28 +14,39 @@ constexpr int64_t removed_shown_us = 60'000'000;
 struct RecordWords {
   std::string_view record;
   SpanWeight weight;
-  std::string_view before = {};     // the subject
-  std::string_view otherwise = {};  // in the place of an unknown subject
-  std::string_view after = {};
+  Phrase words = {};
 };
 
-constexpr auto metadata_record_words = std::to_array<RecordWords>({
-    {"NoOpRecord", SpanWeight::NoOps},
-    {"LeaderChangeMessage", SpanWeight::Decision, "node ", "", " leads"},
-    {"VotersRecord", SpanWeight::Decision, "change the voters"},
-    {"TopicRecord", SpanWeight::Decision, "create "},
-    {"RemoveTopicRecord", SpanWeight::Decision, "delete ", "a topic"},
-    {"PartitionRecord", SpanWeight::Decision, "add partitions to ", "a topic"},
-    {"ConfigRecord", SpanWeight::Decision, "configure ", "the cluster"},
-    {"AccessControlEntryRecord", SpanWeight::Decision, "add an ACL"},
-    {"RemoveAccessControlEntryRecord", SpanWeight::Decision, "remove an ACL"},
-    {"UserScramCredentialRecord", SpanWeight::Decision, "set a password"},
-    {"RemoveUserScramCredentialRecord", SpanWeight::Decision, "remove a password"},
-    {"ClientQuotaRecord", SpanWeight::Decision, "set a quota"},
-    {"PartitionChangeRecord", SpanWeight::Change, "leader or ISR of ", "a topic"},
-    {"RegisterBrokerRecord", SpanWeight::Change, "register broker "},
-    {"UnregisterBrokerRecord", SpanWeight::Change, "unregister a broker"},
-});
+// The records that do not fold into "routine".
+std::vector<RecordWords> words_of_records(const std::string& subject) {
+  using enum MetadataSpan::Weight;
+  const Phrase topic = subject.empty() ? phrase("a topic") : Phrase(subject);
+  return {
+      {"LeaderChangeMessage", Decision, phrase("node {} leads", subject)},
+      {"VotersRecord", Decision, phrase("change the voters")},
+      {"TopicRecord", Decision, phrase("create {}", subject)},
+      {"RemoveTopicRecord", Decision, phrase("delete {}", topic)},
+      {"PartitionRecord", Decision, phrase("add partitions to {}", topic)},
+      {"ConfigRecord", Decision,
+       subject.empty() ? phrase("configure the cluster") : phrase("configure {}", subject)},
+      {"AccessControlEntryRecord", Decision, phrase("add an ACL")},
+      {"RemoveAccessControlEntryRecord", Decision, phrase("remove an ACL")},
+      {"UserScramCredentialRecord", Decision, phrase("set a password")},
+      {"RemoveUserScramCredentialRecord", Decision, phrase("remove a password")},
+      {"ClientQuotaRecord", Decision, phrase("set a quota")},
+      {"PartitionChangeRecord", Change, phrase("leader or ISR of {}", topic)},
+      {"RegisterBrokerRecord", Change, phrase("register broker {}", subject)},
+      {"UnregisterBrokerRecord", Change, phrase("unregister a broker")},
+  };
+}
+
+Phrase words_of_change(const std::string& change, const std::string& broker) {
+  if (change == "shutdown") {
+    return phrase("stop broker {}", broker);
+  }
+  return change == "fence" ? phrase("fence broker {}", broker)
+                           : phrase("unfence broker {}", broker);
+}
 
 // Removes the records from `end` on, and returns them.
 std::vector<MetadataSpan> cut_spans(std::vector<MetadataSpan>& log, int64_t end) {
@@ -54,17 +64,20 @@ std::vector<MetadataSpan> cut_spans(std::vector<MetadataSpan>& log, int64_t end)
 }  // namespace
 
 MetadataSpan MetadataSpan::of(const kafka::evidence::RaftAppend& append) {
-  MetadataSpan span{append.from, append.to, append.epoch, Weight::Routine, ""};
-  const auto* words = std::ranges::find(metadata_record_words, append.record, &RecordWords::record);
-  if (words != metadata_record_words.end()) {
-    span.weight = words->weight;
-    span.text.append(words->before)
-        .append(append.subject.empty() ? words->otherwise : std::string_view(append.subject))
-        .append(words->after);
+  MetadataSpan span{append.from, append.to, append.epoch, Weight::NoOps, {}};
+  if (append.record == "NoOpRecord") {
+    return span;
+  }
+  const std::vector<RecordWords> all = words_of_records(append.subject);
+  const auto known = std::ranges::find(all, append.record, &RecordWords::record);
+  if (known != all.end()) {
+    span.weight = known->weight;
+    span.words = known->words;
   } else if (!append.change.empty()) {
     span.weight = Weight::Change;
-    span.text =
-        (append.change == "shutdown" ? "stop" : append.change) + " broker " + append.subject;
+    span.words = words_of_change(append.change, append.subject);
+  } else {
+    span.weight = Weight::Routine;
   }
   return span;
 }

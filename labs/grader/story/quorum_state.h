@@ -11,6 +11,7 @@
 
 #include "broker/evidence/quorum_events.h"
 #include "labs/grader/model/action.h"
+#include "labs/grader/story/phrase.h"
 
 namespace kraftlab {
 
@@ -22,7 +23,7 @@ struct MetadataSpan {
   int64_t to = 0;  // exclusive
   int32_t epoch = 0;
   Weight weight = Weight::NoOps;
-  std::string text;  // "create refunds"; empty for the records that fold
+  Phrase words;  // "create refunds"; empty for the records that fold
 
   static MetadataSpan of(const kafka::evidence::RaftAppend& append);
 };

@@ -1,6 +1,7 @@
 #include "labs/grader/story/quorum_steps.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -13,122 +14,144 @@ using kafka::evidence::RaftVote;
 using MaybeStep = std::optional<QuorumStep>;
 
 // "node 2", "nodes 1, 2 and 3"
-std::string named_voters(const std::vector<int32_t>& nodes) {
-  std::string text = nodes.size() == 1 ? "node " : "nodes ";
-  for (size_t i = 0; i < nodes.size(); ++i) {
-    text += i == 0 ? "" : i + 1 == nodes.size() ? " and " : ", ";
-    text += std::to_string(nodes[i]);
+Phrase named_voters(const std::vector<int32_t>& nodes) {
+  if (nodes.size() < 2) {
+    return phrase("node {}", fmt::format("{}", fmt::join(nodes, "")));
   }
-  return text;
+  return phrase("nodes {} and {}",
+                fmt::format("{}", fmt::join(nodes.begin(), nodes.end() - 1, ", ")), nodes.back());
 }
 
-std::string majority_words(const QuorumReplay& state) {
-  return fmt::format("A majority is {} of {}.", state.majority(), state.voters().size());
+Phrase majority_words(const QuorumReplay& state) {
+  return phrase("A majority is {} of {}.", state.majority(), state.voters().size());
 }
 
 QuorumStep step_of_action(const Action& done) {
-  const auto step = [](int node, const char* what, const char* why = "") {
-    return QuorumStep{"action", fmt::format("Node {} {}", node, what), why, node};
-  };
   if (const auto* kill = std::get_if<action::KillNode>(&done)) {
-    return step(kill->node, "is killed", "Its log and its vote stay on its disk.");
+    return {"action", phrase("Node {} is killed", kill->node),
+            phrase("Its log and its vote stay on its disk."), kill->node};
   }
   if (const auto* stop = std::get_if<action::StopNode>(&done)) {
-    return step(stop->node, "has shut down");
+    return {"action", phrase("Node {} has shut down", stop->node), {}, stop->node};
   }
   if (const auto* pause = std::get_if<action::PauseNode>(&done)) {
-    return step(pause->node, "is paused", "Its connections stay open, but it does not respond.");
+    return {"action", phrase("Node {} is paused", pause->node),
+            phrase("Its connections stay open, but it does not respond."), pause->node};
   }
   if (const auto* cut = std::get_if<action::CutNode>(&done)) {
-    return step(cut->node, "is cut off from the other nodes", "No node knows that yet.");
+    return {"action", phrase("Node {} is cut off from the other nodes", cut->node),
+            phrase("No node knows that yet."), cut->node};
   }
   if (const auto* link = std::get_if<action::CutLink>(&done)) {
-    return step(link->node, fmt::format("is cut off from node {}", link->other).c_str());
+    const Phrase what = phrase("Node {} is cut off from node {}", link->node, link->other);
+    return {"action", what, {}, link->node};
   }
+  const Phrase delivery = phrase("The requests that were held up arrive now.");
   if (const auto* heal = std::get_if<action::HealNode>(&done)) {
-    return step(heal->node, "is back", "The requests that were held up arrive now.");
+    return {"action", phrase("Node {} is back", heal->node), delivery, heal->node};
   }
-  return {"action", "The network is restored", "The requests that were held up arrive now."};
+  return {"action", phrase("The network is restored"), delivery};
 }
 
-std::string why_prospective(const QuorumReplay& state, const RaftRole& before,
-                            const RaftRole& now) {
+Phrase why_prospective(const QuorumReplay& state, const RaftRole& before, const RaftRole& now) {
   if (before.is != "follower") {
-    return before.is == "candidate" ? "It did not win the election." : "It knows no leader.";
+    return before.is == "candidate" ? phrase("It did not win the election.")
+                                    : phrase("It knows no leader.");
   }
   if (now.cause != "leader-gone") {
-    return fmt::format("Node {} has not responded within the fetch timeout.", now.leader);
+    return phrase("Node {} has not responded within the fetch timeout.", now.leader);
   }
   const auto leader = state.members().find(now.leader);
   return leader != state.members().end() && leader->second.role.is == "resigned"
-             ? fmt::format("Node {} has resigned.", now.leader)
-             : fmt::format("Its connection to node {} has closed.", now.leader);
+             ? phrase("Node {} has resigned.", now.leader)
+             : phrase("Its connection to node {} has closed.", now.leader);
+}
+
+Phrase why_resigned(int node, const RaftRole& now) {
+  if (now.cause == "stopping") {
+    return phrase("It is shutting down.");
+  }
+  return std::ranges::count(now.voters, node) > 0
+             ? phrase("No majority has fetched its log for 1.5 fetch timeouts (3 s by default).")
+             : phrase("It is no longer a voter.");
+}
+
+// Of a node that is no candidate.
+Phrase why_new_epoch(const RaftRole& before, const RaftRole& now) {
+  if (before.is == "resigned" && now.leader < 0 && now.vote < 0 && now.epoch == before.epoch + 1) {
+    return phrase("A leader that has resigned cannot lead its epoch again, so it leaves epoch {}.",
+                  before.epoch);
+  }
+  return phrase("Another node's message had a higher epoch, so it leaves epoch {}.", before.epoch);
 }
 
 MaybeStep step_of_role(const QuorumReplay& state, int node, const RaftRole& before,
                        const RaftRole& now) {
-  const auto step = [&](const char* kind, const std::string& what, std::string why) {
-    return QuorumStep{kind, fmt::format("Node {} {}", node, what), std::move(why), node};
+  const auto step = [&](const char* kind, Phrase what, Phrase why) {
+    return QuorumStep{kind, std::move(what), std::move(why), node};
   };
   const bool is_alone = now.voters.size() == 1;
   if (now.cause == "start") {
-    return step("start", fmt::format("starts in epoch {}", now.epoch), "It knows no leader yet.");
+    return step("start", phrase("Node {} starts in epoch {}", node, now.epoch),
+                phrase("It knows no leader yet."));
   }
   if (before.is.empty() || (now.is == before.is && now.epoch == before.epoch)) {
     return std::nullopt;
   }
+  const bool has_new_epoch = now.epoch > before.epoch;
   if (now.is == "prospective" && !is_alone) {
-    return step("ask", fmt::format("asks for pre-votes in epoch {}", now.epoch),
-                why_prospective(state, before, now) + " A pre-vote changes no epoch.");
+    return step("ask", phrase("Node {} asks for pre-votes in epoch {}", node, now.epoch),
+                (has_new_epoch ? why_new_epoch(before, now) : why_prospective(state, before, now)) +
+                    phrase("A pre-vote changes no epoch."));
   }
   if (now.is == "candidate" && !is_alone) {
-    return step(
-        "candidate", fmt::format("becomes a candidate in epoch {}", now.epoch),
-        fmt::format("It has the pre-votes of {}, so it raises its epoch and votes for itself.",
-                    named_voters(before.granted)));
+    return step("candidate", phrase("Node {} becomes a candidate in epoch {}", node, now.epoch),
+                phrase("It has the pre-votes of {}, so it raises its epoch and votes for itself.",
+                       named_voters(before.granted)));
   }
   if (now.is == "leader") {
-    return step("lead", fmt::format("becomes the leader of epoch {}", now.epoch),
-                is_alone ? "It is the only voter."
-                         : fmt::format("It has the votes of {}. {}", named_voters(now.granted),
-                                       majority_words(state)));
+    return step("lead", phrase("Node {} becomes the leader of epoch {}", node, now.epoch),
+                is_alone ? phrase("It is the only voter, so it raises its epoch and elects itself.")
+                         : phrase("It has the votes of {}.", named_voters(now.granted)) +
+                               majority_words(state));
   }
   if (now.is == "resigned") {
-    const bool is_voter = std::ranges::count(now.voters, node) > 0;
-    return step("resign", "resigns as the leader",
-                now.cause == "stopping" ? "It is shutting down."
-                : is_voter
-                    ? "No majority has fetched its log for 1.5 fetch timeouts (3 s by default)."
-                    : "It is no longer a voter.");
+    return step("resign", phrase("Node {} resigns as the leader", node), why_resigned(node, now));
   }
-  const bool is_retry =
-      before.is == "prospective" && now.epoch == before.epoch && now.leader == before.leader;
-  if (now.is == "follower" && !is_retry) {
-    return step("follow", fmt::format("follows node {} in epoch {}", now.leader, now.epoch),
-                before.is == "prospective" && now.epoch == before.epoch
-                    ? "Another voter names that node as the leader, so it stops asking for now."
-                    : "It has learned who leads, and fetches that node's log.");
+  const bool was_asking = before.is == "prospective" && !has_new_epoch;
+  if (now.is == "follower" && !(was_asking && now.leader == before.leader)) {
+    const Phrase why =
+        was_asking
+            ? phrase("Another voter names that node as the leader, so it stops asking for now.")
+            : phrase("It has learned who leads, and fetches that node's log.");
+    return step("follow",
+                phrase("Node {} follows node {} in epoch {}", node, now.leader, now.epoch),
+                has_new_epoch ? why_new_epoch(before, now) + why : why);
+  }
+  if (has_new_epoch && now.is == "unattached") {
+    return step("epoch", phrase("Node {} moves to epoch {}", node, now.epoch),
+                why_new_epoch(before, now));
   }
   return std::nullopt;
 }
 
-std::string why_refused(const RaftVote& vote, int node, const RaftRole& own) {
+Phrase why_refused(const RaftVote& vote, int node, const RaftRole& own) {
   if (vote.refusal == "log-behind" && vote.candidate_epoch != vote.own_epoch) {
-    return fmt::format("Node {}'s log is behind: it ends in epoch {}, and node {}'s in epoch {}.",
-                       vote.candidate, vote.candidate_epoch, node, vote.own_epoch);
+    return phrase("Node {}'s log is behind: it ends in epoch {}, and node {}'s in epoch {}.",
+                  vote.candidate, vote.candidate_epoch, node, vote.own_epoch);
   }
   if (vote.refusal == "log-behind") {
-    return fmt::format("Node {}'s log is behind: it ends at offset {}, and node {}'s at {}.",
-                       vote.candidate, vote.candidate_end - 1, node, vote.own_end - 1);
+    return phrase("Node {}'s log is behind: it ends at offset {}, and node {}'s at {}.",
+                  vote.candidate, vote.candidate_end - 1, node, vote.own_end - 1);
   }
   if (vote.refusal == "voted") {
-    return fmt::format("It has already voted for node {} in this epoch.", own.vote);
+    return phrase("It has already voted for node {} in this epoch.", own.vote);
   }
   if (vote.refusal == "has-leader") {
-    return own.leader == node ? "It is the leader itself."
-                              : fmt::format("It still follows node {}.", own.leader);
+    return own.leader == node ? phrase("It is the leader itself.")
+                              : phrase("It still follows node {}.", own.leader);
   }
-  return "The request is invalid, or is meant for another voter.";
+  return phrase("The request is invalid, or is meant for another voter.");
 }
 
 // Whether a node leads the epoch that the candidate wanted, or a later one.
@@ -142,29 +165,30 @@ bool is_election_over(const QuorumReplay& state, const RaftVote& vote) {
 
 QuorumStep step_of_vote(const QuorumReplay& state, int node, const RaftVote& vote) {
   const RaftRole& own = state.members().at(node).role;
-  const auto step = [&](const char* kind, const std::string& what, std::string why) {
-    return QuorumStep{kind, fmt::format("Node {} {}", node, what), std::move(why), node,
-                      vote.candidate};
+  const int asker = vote.candidate;
+  const auto step = [&](const char* kind, Phrase what, Phrase why) {
+    return QuorumStep{kind, std::move(what), std::move(why), node, asker};
   };
   if (vote.refusal == "old-epoch" || (!vote.refusal.empty() && is_election_over(state, vote))) {
-    return step("outdated", "rejects outdated requests for its vote",
-                "They arrive after their election or their epoch has ended.");
+    return step("outdated", phrase("Node {} rejects outdated requests for its vote", node),
+                phrase("They arrive after their election or their epoch has ended."));
   }
   if (!vote.refusal.empty()) {
-    return step("refuse",
-                fmt::format("refuses node {} a {} in epoch {}", vote.candidate,
-                            vote.pre_vote ? "pre-vote" : "vote", vote.epoch),
-                why_refused(vote, node, own));
+    return step(
+        "refuse",
+        vote.pre_vote
+            ? phrase("Node {} refuses node {} a pre-vote in epoch {}", node, asker, vote.epoch)
+            : phrase("Node {} refuses node {} a vote in epoch {}", node, asker, vote.epoch),
+        why_refused(vote, node, own));
   }
-  const std::string recent = fmt::format("node {}'s log is not behind its own.", vote.candidate);
-  return vote.pre_vote
-             ? step(
-                   "grant",
-                   fmt::format("grants node {} a pre-vote in epoch {}", vote.candidate, vote.epoch),
-                   "It hears from no leader, and " + recent)
-             : step("grant",
-                    fmt::format("votes for node {} in epoch {}", vote.candidate, vote.epoch),
-                    "It has no other vote in this epoch, and " + recent);
+  if (vote.pre_vote) {
+    return step("grant",
+                phrase("Node {} grants node {} a pre-vote in epoch {}", node, asker, vote.epoch),
+                phrase("It hears from no leader, and node {}'s log is not behind its own.", asker));
+  }
+  return step("grant", phrase("Node {} votes for node {} in epoch {}", node, asker, vote.epoch),
+              phrase("It has no other vote in this epoch, and node {}'s log is not behind its own.",
+                     asker));
 }
 
 // Of the newest decision that a leader's new high watermark has passed.
@@ -182,12 +206,11 @@ MaybeStep step_of_commit(const QuorumReplay& state, int node, int64_t before) {
     const auto member = state.members().find(voter);
     return member == state.members().end() || !member->second.has(*span);
   });
-  return QuorumStep{
-      "commit", fmt::format("\"{}\" is committed", span->text),
-      holders.size() < state.majority()
-          ? "A majority of the voters has this record."
-          : fmt::format("It is on {}. {}", named_voters(holders), majority_words(state)),
-      node};
+  return QuorumStep{"commit", phrase("\"{}\" is committed", span->words),
+                    holders.size() < state.majority()
+                        ? phrase("A majority of the voters has this record.")
+                        : phrase("It is on {}.", named_voters(holders)) + majority_words(state),
+                    node};
 }
 
 QuorumStep step_of_truncation(int node, const QuorumMember& member, int64_t end_before) {
@@ -195,27 +218,29 @@ QuorumStep step_of_truncation(int node, const QuorumMember& member, int64_t end_
       std::ranges::find(member.removed, MetadataSpan::Weight::Decision, &MetadataSpan::weight);
   const std::string offsets = shown_offsets(member.log_end, end_before);
   const bool is_named = decision != member.removed.end();
-  return {
-      "truncate",
-      is_named ? fmt::format("Node {} removes \"{}\" from its log", node, decision->text)
-               : fmt::format("Node {} removes records from its log", node),
-      fmt::format("No majority had {} {}, so {} never committed. The leader, node {}, lacks {}.",
-                  end_before - member.log_end > 1 ? "its offsets" : "its offset", offsets,
-                  end_before - member.log_end > 1 ? "they were" : "it was", member.role.leader,
-                  end_before - member.log_end > 1 ? "them" : "it"),
-      node};
+  return {"truncate",
+          is_named ? phrase("Node {} removes \"{}\" from its log", node, decision->words)
+                   : phrase("Node {} removes records from its log", node),
+          end_before - member.log_end > 1
+              ? phrase("No majority had its offsets {}, so they were never committed. The leader, "
+                       "node {}, lacks them.",
+                       offsets, member.role.leader)
+              : phrase("No majority had its offset {}, so it was never committed. The leader, "
+                       "node {}, lacks it.",
+                       offsets, member.role.leader),
+          node};
 }
 
 }  // namespace
 
 bool QuorumStep::is_in_stories() const {
-  return is_bad() || kind == "ask" || kind == "candidate" || candidate >= 0;
+  return is_bad() || kind == "ask" || kind == "candidate" || kind == "epoch" || candidate >= 0;
 }
 
 Mark QuorumStep::mark() const {
   return {.time_us = time_us,
-          .text = text,
-          .more = why,
+          .text = what.text,
+          .more = why.text,
           .icon = kind == "truncate" ? "cut" : "vote",
           .is_bad = is_bad(),
           .is_minor = !is_bad()};
@@ -265,7 +290,7 @@ std::optional<QuorumStep> QuorumSteps::take(const kafka::evidence::Entry& entry)
   const int asker = step->kind == "ask"        ? step->node
                     : step->kind == "outdated" ? -1
                                                : step->candidate;
-  return !is_repeated || told_.emplace(asker, step->text).second ? step : std::nullopt;
+  return !is_repeated || told_.emplace(asker, step->what.text).second ? step : std::nullopt;
 }
 
 void QuorumSteps::forget_requests_of(int node) {
@@ -304,11 +329,11 @@ std::optional<QuorumStep> QuorumSteps::step_of(int node, int64_t time_us,
     return std::nullopt;
   }
   return QuorumStep{
-      "append", fmt::format("Node {} appends \"{}\" at offset {}", node, span.text, span.from),
+      "append", phrase("Node {} appends \"{}\" at offset {}", node, span.words, span.from),
       state_.voters().size() > 1
-          ? fmt::format("The record is committed only when {} of the {} voters have it.",
-                        state_.majority(), state_.voters().size())
-          : "The record is committed as soon as it is on the only voter's disk.",
+          ? phrase("The record is committed only when {} of the {} voters have it.",
+                   state_.majority(), state_.voters().size())
+          : phrase("The record is committed as soon as it is on the only voter's disk."),
       node};
 }
 

@@ -20,13 +20,13 @@
 namespace kraftlab {
 
 struct QuorumStep {
-  // action, start, ask, grant, refuse, outdated, candidate, lead, follow, resign, append, commit or
-  // truncate
+  // action, start, ask, grant, refuse, outdated, candidate, lead, follow, resign, epoch, append,
+  // commit or truncate
   std::string kind;
-  std::string text;      // "Node 3 votes for node 2 in epoch 2"
-  std::string why = {};  // whole sentences
-  int node = -1;         // that acts
-  int candidate = -1;    // that has asked it for a vote
+  Phrase what;         // "Node 3 votes for node 2 in epoch 2"
+  Phrase why = {};     // whole sentences
+  int node = -1;       // that acts
+  int candidate = -1;  // that has asked it for a vote
   int64_t time_us = 0;
 
   bool is_bad() const { return kind == "resign" || kind == "truncate"; }

@@ -8,6 +8,19 @@
 namespace kraftlab {
 namespace {
 
+// A text without a translation, or [pattern, arguments...].
+Json phrase_json(const Phrase& words) {
+  if (words.pattern == nullptr) {
+    return words.text;
+  }
+  Json parts = Json::array();
+  parts.push_back(words.pattern);
+  for (const Phrase& argument : words.arguments) {
+    parts.push_back(phrase_json(argument));
+  }
+  return parts;
+}
+
 Json metadata_span_json(const MetadataSpan& span, int64_t from, int64_t to, const char* state) {
   constexpr std::array kinds = {"no-ops", "routine", "change", "decision"};
   Json object = roomy_object();
@@ -15,7 +28,8 @@ Json metadata_span_json(const MetadataSpan& span, int64_t from, int64_t to, cons
   object["to"] = to;
   object["epoch"] = span.epoch;
   object["kind"] = kinds.at(static_cast<size_t>(span.weight));
-  object["text"] = span.text;
+  object["text"] = span.words.text;
+  object["text_phrase"] = phrase_json(span.words);
   object["state"] = state;
   return object;
 }
@@ -84,8 +98,10 @@ void QuorumTimeline::take(const kafka::evidence::Entry& entry) {
   object["kind"] = step->kind;
   object["node"] = step->node;
   object["candidate"] = step->candidate;
-  object["text"] = step->text;
-  object["why"] = step->why;
+  object["text"] = step->what.text;
+  object["why"] = step->why.text;
+  object["text_phrase"] = phrase_json(step->what);
+  object["why_phrase"] = phrase_json(step->why);
   object["picture"] = quorum_picture_json(teller_.state());
   steps_.emplace_back(step->time_us, std::make_shared<const std::string>(json_line(object)));
   if (steps_.size() > steps_max_) {

@@ -100,6 +100,28 @@ TEST_F(QuorumTold, RepeatedRequestsAreToldOnce) {
                           "election or their epoch has ended."});
 }
 
+TEST_F(QuorumTold, EachNewEpochHasAReason) {
+  role(1, "is=resigned epoch=1 leader=1");
+  told();
+  role(1, "is=unattached epoch=2");
+  role(2, "is=unattached epoch=3 vote=3");
+  role(1, "is=follower epoch=3 leader=3");
+  EXPECT_EQ(
+      told(),
+      (Lines{"Node 1 moves to epoch 2. A leader that has resigned cannot lead its epoch "
+             "again, so it leaves epoch 1.",
+             "Node 2 moves to epoch 3. Another node's message had a higher epoch, so it "
+             "leaves epoch 1.",
+             "Node 1 follows node 3 in epoch 3. Another node's message had a higher epoch, "
+             "so it leaves epoch 2. It has learned who leads, and fetches that node's log."}));
+}
+
+TEST_F(QuorumTold, AStepHasItsPatternsForTheTranslation) {
+  record(1, "append from=9 to=11 epoch=1 record=TopicRecord subject=refunds");
+  EXPECT_EQ(Json::parse(timeline_.json())["steps"].back()["text_phrase"].dump(),
+            R"(["Node {} appends \"{}\" at offset {}","1",["create {}","refunds"],"9"])");
+}
+
 TEST_F(QuorumTold, AnHourOfNoOpsIsOneSpanAndANewPartChangesNothing) {
   record(1, "append from=9 to=11 epoch=1 record=TopicRecord subject=orders");
   for (int offset = 11; offset < 7211; ++offset) {

@@ -1,7 +1,9 @@
 // Customers: the console's own producer and consumer (labs/console/cluster/customers.h), and what became
 // of their orders. Also the switch for Apache Kafka's slow failover.
 import { get, path, send } from '../api.mjs';
-import { count, number } from '../model/text.mjs';
+import { isContainer } from '../experiments/requirements.mjs';
+import { plural, t, withCode } from '../labels.mjs';
+import { number } from '../model/text.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 import { flowsView } from './flows.mjs';
@@ -16,13 +18,17 @@ import { flowsView } from './flows.mjs';
 
 const every_ms = 300;
 
-/** @type {['acknowledged' | 'waiting' | 'refused' | 'lost' | 'repeated', string, string?][]} */
-const counters = [
-  ['acknowledged', 'The broker acknowledged these orders. With acks=0, every order that was sent counts'],
-  ['waiting', 'The producer is waiting for an acknowledgement, or is retrying'],
-  ['refused', 'The producer stopped retrying. These orders may still be in the log', 'given up'],
-  ['lost', 'These orders were acknowledged, but are missing from the log'],
-  ['repeated', 'The consumer read these orders more than once'],
+/** @type {() => ['acknowledged' | 'waiting' | 'refused' | 'lost' | 'repeated', string, string][]} */
+const counters = () => [
+  [
+    'acknowledged',
+    t('The broker acknowledged these orders. With acks=0, every order that was sent counts'),
+    t('acknowledged'),
+  ],
+  ['waiting', t('The producer is waiting for an acknowledgement, or is retrying'), t('waiting')],
+  ['refused', t('The producer stopped retrying. These orders may still be in the log'), t('given up')],
+  ['lost', t('These orders were acknowledged, but are missing from the log'), t('lost')],
+  ['repeated', t('The consumer read these orders more than once'), t('repeated')],
 ];
 
 /** @param {Tally} tally */
@@ -30,17 +36,17 @@ function lessonOf({ lost, first_lost: first, repeated, refused, refusal, acks, p
   if (lost > 0) {
     const why =
       {
-        0: 'With acks=0, the producer does not wait for a response.',
-        1: 'With acks=1, the leader responded before a follower had a copy.',
-      }[acks] ?? 'acks=all waits only for the replicas that are in sync.';
-    return `✕ ${count(lost, 'acknowledged order is', 'acknowledged orders are')} gone, from order ${first} on. ${why}`;
+        0: t('With acks=0, the producer does not wait for a response.'),
+        1: t('With acks=1, the leader responded before a follower had a copy.'),
+      }[acks] ?? t('acks=all waits only for the replicas that are in sync.');
+    return `✕ ${plural('{} acknowledged order is gone, from order {} on.', '{} acknowledged orders are gone, from order {} on.', lost, `${first}`)} ${why}`;
   }
-  if (problem) return `The consumer cannot read: ${problem}.`;
-  if (repeated > 0) return '! The producer sent orders again that were stored already. Idempotence prevents that.';
-  if (refused > 0) return `The producer gave up on some orders: ${refusal}`;
+  if (problem) return t('The consumer cannot read: {}.', problem);
+  if (repeated > 0) return t('! The producer sent orders again that were stored already. Idempotence prevents that.');
+  if (refused > 0) return t('The producer gave up on some orders: {}', refusal);
   return state === 'finished'
-    ? '✓ The consumer read every acknowledged order once.'
-    : 'No order is lost so far. The consumer gets an order only when all in-sync replicas have it.';
+    ? t('✓ The consumer read every acknowledged order once.')
+    : t('No order is lost so far. The consumer gets an order only when all in-sync replicas have it.');
 }
 
 export class Customers {
@@ -49,12 +55,15 @@ export class Customers {
   /** @type {boolean | null} null: not known */
   isFailoverSlow = null;
   isStarting = false;
+  isLoaded = false;
+  /** @type {Promise<unknown>} */
+  queue = Promise.resolve();
   wanted = { acks: '1', replicas: 0, idempotent: true, slow_followers: true };
 
   /** @param {import('../place.mjs').App} app */
   constructor(app) {
     this.app = app;
-    this.refresh = new Refresh(app, async () => this.take(await get('/api/customers')), every_ms);
+    this.refresh = new Refresh(app, () => this.update(() => get('/api/customers')), every_ms);
     this.refresh.now();
     // Without an answer there is no switch. The page says why when it asks for the cluster.
     get('/api/failover').then(
@@ -69,29 +78,36 @@ export class Customers {
     this.refresh.stop();
   }
 
-  /** @param {Tally | undefined} tally */
-  take(tally) {
-    if (!tally || tally.state === 'none') return;
-    if (!this.tally) {
+  // Requests take turns, so that an older state never replaces the result of a command.
+  /** @type {(request: () => Promise<Tally>) => Promise<Tally>} */
+  async update(request) {
+    const response = this.queue.then(request, request);
+    this.queue = response;
+    const tally = await response;
+    if (!this.tally && tally.state !== 'none') {
       const { acks, replicas, idempotent, slow_followers: slow } = tally;
       this.wanted = { acks, replicas, idempotent: idempotent || acks !== 'all', slow_followers: slow };
     }
-    this.tally = tally;
-    this.app.redraw();
+    const hasChanged = this.tally || tally.state !== 'none' || !this.isLoaded;
+    this.tally = tally.state === 'none' ? null : tally;
+    this.isLoaded = true;
+    if (hasChanged) this.app.redraw();
+    return tally;
   }
 
   async stop() {
-    this.take(await this.app.try(() => send('POST', '/api/customers/stop')));
+    await this.update(() => send('POST', '/api/customers/stop'));
   }
 
-  /** @type {(replicas: number, settings?: object) => Promise<Tally | undefined>} */
+  /** @type {(replicas: number, settings?: object) => Promise<Tally>} */
   async start(replicas, settings = { min_in_sync: 0 }) {
     Object.assign(this.wanted, settings);
     this.isStarting = true;
-    const tally = await this.app.try(() => send('POST', '/api/customers/start', { ...this.wanted, replicas }));
-    this.take(tally);
-    this.isStarting = false;
-    return tally;
+    try {
+      return await this.update(() => send('POST', '/api/customers/start', { ...this.wanted, replicas }));
+    } finally {
+      this.isStarting = false;
+    }
   }
 
   /** @param {boolean} slow */
@@ -121,7 +137,7 @@ export class Customers {
     const leader = nodes.find(({ id, is }) => tally?.state === 'ordering' && id === tally.leader && is === 'up');
     return h(
       'section',
-      { class: 'customers', 'aria-label': 'Customers' },
+      { class: 'customers', 'aria-label': t('Customers') },
       h(
         'div',
         null,
@@ -131,7 +147,9 @@ export class Customers {
           : h(
               'p',
               { class: 'soft' },
-              'Customers send 50 orders a second to a new topic, and a shop reads them. Start them, and kill the leader.',
+              t(
+                'Customers send 50 orders a second to a new topic, and a shop reads them. Start them, and kill the leader.',
+              ),
             ),
         tally &&
           h(
@@ -139,17 +157,16 @@ export class Customers {
             { class: 'lesson' },
             leader &&
               (orders
-                ? orders.button('kill', `Kill the leader of the orders, node ${leader.id}`, { node: leader.id })
+                ? orders.button('kill', t('Kill the leader of the orders, node {}', leader.id), { node: leader.id })
                 : tally.replicas > 1 &&
                   h(
                     'span',
                     { class: 'soft' },
-                    `Node ${leader.id} leads. Kill it`,
-                    !/^(localhost$|[\d:])/.test(leader.host ?? '') && [
-                      '; in a container: ',
-                      h('code', null, `docker kill ${leader.host}`),
-                    ],
-                    '.',
+                    isContainer(leader)
+                      ? withCode(
+                          t('Node {} leads. Kill it; in a container: `docker kill {}`.', leader.id, `${leader.host}`),
+                        )
+                      : t('Node {} leads. Kill it.', leader.id),
                   )),
             ' ',
             h('span', { role: 'status', class: tally.lost > 0 ? 'bad' : '' }, lessonOf(tally)),
@@ -164,7 +181,7 @@ export class Customers {
     const leader = nodes.find(({ id, is }) => id === tally.leader && is === 'up');
     return h(
       'section',
-      { class: 'customers', 'aria-label': 'Customers' },
+      { class: 'customers', 'aria-label': t('Customers') },
       flowsView(this.flows, nodes, leader?.id ?? -1),
       h(
         'div',
@@ -174,11 +191,18 @@ export class Customers {
           h(
             'p',
             { class: 'bad' },
-            `✕ The leader has rejected ${count(rejected, 'request')} with `,
-            h('code', null, 'NOT_ENOUGH_REPLICAS'),
-            '. The orders wait while the producer retries.',
+            '✕ ',
+            withCode(
+              plural(
+                'The leader has rejected {} request with `NOT_ENOUGH_REPLICAS`.',
+                'The leader has rejected {} requests with `NOT_ENOUGH_REPLICAS`.',
+                rejected,
+              ),
+            ),
+            ' ',
+            t('The orders wait while the producer retries.'),
           ),
-        tally.problem && h('p', null, `The consumer cannot read: ${tally.problem}.`),
+        tally.problem && h('p', null, t('The consumer cannot read: {}.', tally.problem)),
       ),
     );
   }
@@ -229,35 +253,37 @@ export class Customers {
         {
           class: `plain ${isOrdering ? '' : 'strong'}`,
           disabled: this.isStarting,
-          onclick: () => (isOrdering ? this.stop() : this.start(replicas)),
+          onclick: () => this.app.try(async () => (isOrdering ? this.stop() : this.start(replicas))),
         },
-        isOrdering ? 'Stop the customers' : 'Start customers',
+        isOrdering ? t('Stop the customers') : t('Start customers'),
       ),
       select('acks', ['0', '1', 'all'], wanted.acks, (acks) => set({ acks })),
       select(
-        'replicas',
+        t('replicas'),
         nodes.map((_, place) => `${place + 1}`),
         `${replicas}`,
         (value) => set({ replicas: Number(value) }),
       ),
       box(
-        'idempotent',
-        'The broker recognizes a retry. Idempotence needs acks=all',
+        t('idempotent'),
+        t('The broker recognizes a retry. Idempotence needs acks=all'),
         wanted.idempotent && wanted.acks === 'all',
         isOrdering || wanted.acks !== 'all',
         (idempotent) => set({ idempotent }),
       ),
       box(
-        'slow followers',
-        "kraftlab's followers fetch once a second. Otherwise they replicate so quickly that a loss is rare",
+        t('slow followers'),
+        t("kraftlab's followers fetch once a second. Otherwise they replicate so quickly that a loss is rare"),
         wanted.slow_followers,
         isOrdering,
         (slow) => set({ slow_followers: slow }),
       ),
       this.isFailoverSlow !== null &&
         box(
-          "Apache Kafka's slow failover",
-          'The cluster notices a dead node only when its session expires, after 9 s. This applies until you turn it off',
+          t("Apache Kafka's slow failover"),
+          t(
+            'The cluster notices a dead node only when its session expires, after 9 s. This applies until you turn it off',
+          ),
           this.isFailoverSlow,
           false,
           (slow) => this.setFailover(slow),
@@ -270,7 +296,7 @@ export class Customers {
     return h(
       'dl',
       { class: 'counts' },
-      counters.map(([name, title, label = name]) =>
+      counters().map(([name, title, label]) =>
         h(
           'div',
           { title, class: name === 'lost' && tally.lost > 0 ? 'bad' : '' },
@@ -284,8 +310,8 @@ export class Customers {
         h(
           'dt',
           null,
-          'read from ',
-          h('a', { href: path('t', tally.topic) }, tally.topic),
+          `${t('read from')} `,
+          h('a', { href: path('t', tally.topic), translate: 'no' }, tally.topic),
           tally.state === 'finishing' && ' …',
         ),
         h('dd', null, number(tally.read)),
@@ -293,8 +319,8 @@ export class Customers {
       tally.state !== 'finished' &&
         h(
           'div',
-          { title: 'The consumer gets acknowledged orders when all in-sync replicas have them' },
-          h('dt', null, 'not read yet'),
+          { title: t('The consumer gets acknowledged orders when all in-sync replicas have them') },
+          h('dt', null, t('not read yet')),
           h('dd', null, number(tally.unread)),
         ),
     );

@@ -1,5 +1,6 @@
 // Who writes to which node, and who reads from it. The leader experiment draws producers at the left and
 // consumers at the right; a line moves while records pass.
+import { t } from '../labels.mjs';
 import { cut, isInternal } from '../model/text.mjs';
 import { h } from '../view.mjs';
 
@@ -106,8 +107,8 @@ export function flowsView(flows, all, leader) {
       d: writes ? `M${box.width} ${own}L${middle} ${its}` : `M${middle + box.width} ${its}L${width - box.width} ${own}`,
     });
   };
-  const words = flows.map(
-    ({ client, writes, node }) => `${client} ${writes ? 'writes to' : 'reads from'} node ${node}`,
+  const words = flows.map(({ client, writes, node }) =>
+    writes ? t('{} writes to node {}', client, node) : t('{} reads from node {}', client, node),
   );
   return h(
     'svg',
@@ -116,15 +117,15 @@ export function flowsView(flows, all, leader) {
       width,
       height: height + 16,
       role: 'img',
-      'aria-label': `Clients. ${words.join('; ') || 'None writes or reads'}`,
+      'aria-label': t('Clients. {}', words.join('; ') || t('None writes or reads')),
     },
     h('g', null, flows.map(line)),
     nodes.map(({ id, is, word }, place) =>
       boxAt(
         middle,
         y(place, nodes.length),
-        `node ${id}`,
-        is === 'up' && id === leader ? 'leads the orders' : word,
+        t('node {}', id),
+        is === 'up' && id === leader ? t('leads the orders') : word,
         is === 'up' && id === leader ? 'leads' : is,
       ),
     ),
@@ -140,8 +141,14 @@ export function flowsView(flows, all, leader) {
       h(
         'text',
         { class: 'ink3', x: x + box.width / 2, y: height + 11 },
-        `${names.length === 0 ? 'no ' : ''}${writes ? 'producers' : 'consumers'}` +
-          (clients(writes).length > names.length ? `, ${clients(writes).length - names.length} more` : ''),
+        (names.length === 0
+          ? writes
+            ? t('no producers')
+            : t('no consumers')
+          : writes
+            ? t('producers')
+            : t('consumers')) +
+          (clients(writes).length > names.length ? `, ${t('{} more', clients(writes).length - names.length)}` : ''),
       ),
     ]),
   );

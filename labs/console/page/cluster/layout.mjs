@@ -1,8 +1,13 @@
 // Layout: the buttons that do what ./lab switch does.
 import { get, send } from '../api.mjs';
+import { t } from '../labels.mjs';
 import { h } from '../view.mjs';
 
-const titles = { single: 'One broker', 'two-brokers': 'Two brokers and a controller', 'three-nodes': 'Three nodes' };
+const titles = () => ({
+  single: t('One broker'),
+  'two-brokers': t('Two brokers and a controller'),
+  'three-nodes': t('Three nodes'),
+});
 const look_ms = 200;
 const restart_ms_max = 60_000;
 
@@ -33,7 +38,7 @@ export class Layout {
       try {
         await send('POST', '/api/layout', { layout }).catch(unlessRestarting);
         for (let ms = 0; (await get('/api/console').catch(unlessRestarting))?.layout !== layout; ms += look_ms) {
-          if (ms > restart_ms_max) throw new Error('The console did not restart. Run ./lab console');
+          if (ms > restart_ms_max) throw new Error(t('The console did not restart. Run ./lab console'));
           await new Promise((resolve) => {
             setTimeout(resolve, look_ms);
           });
@@ -51,8 +56,8 @@ export class Layout {
       this.current &&
       h(
         'div',
-        { class: 'tools layouts', role: 'group', 'aria-label': 'Layout' },
-        Object.entries(titles).map(([layout, title]) =>
+        { class: 'tools layouts', role: 'group', 'aria-label': t('Layout') },
+        Object.entries(titles()).map(([layout, title]) =>
           h(
             'button',
             {
@@ -64,7 +69,7 @@ export class Layout {
             title,
           ),
         ),
-        h('span', { class: 'soft' }, 'Each layout keeps its own data.'),
+        h('span', { class: 'soft' }, t('Each layout keeps its own data.')),
       )
     );
   }

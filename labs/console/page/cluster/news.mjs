@@ -1,21 +1,26 @@
 // What happened to nodes, leaders and logs, from the live recording: the lines of ./lab cluster watch.
 import { Follower } from '../follower.mjs';
+import { t, translated } from '../labels.mjs';
 import { clock } from '../model/text.mjs';
 import { h } from '../view.mjs';
 import { Traffic } from './flows.mjs';
 
 /**
- * @typedef {{ time_us: number, text: string, more?: string, is_bad?: boolean }} Row
+ * @typedef {{ time_us: number, text: string, more?: string, is_bad?: boolean, isTranslated?: boolean }} Row
+ * @typedef {import('../model/quorum.mjs').Step} Step
  */
 
-const icons = new Set(['dead', 'cut', 'start', 'lead', 'sync']);
+const other_icons = new Set(['note', 'group', 'denied']); // as the history's news (live/live_feed.cc)
 const lines_max = 200;
 const burst_us = 1_000_000;
 const burst_shown = 3; // of the hundreds of partitions that one death changes
 
 /** @param {{ icon?: string, kind?: string, event?: string }} [each] */
 const isWanted = (each = {}) =>
-  icons.has(each.icon ?? '') || each.kind === 'deed' || each.event === 'leader' || each.event === 'quorum';
+  (each.icon && !other_icons.has(each.icon)) ||
+  each.kind === 'deed' ||
+  each.event === 'leader' ||
+  each.event === 'quorum';
 
 /**
  * Rows about partitions that came together.
@@ -34,14 +39,14 @@ function burstsOf(rows) {
 }
 
 /** @param {Row} row */
-const rowView = ({ time_us: time, text, more, is_bad: isBad }) =>
+const rowView = ({ time_us: time, text, more, is_bad: isBad, isTranslated }) =>
   h(
     'li',
     { key: `${time} ${text}` },
-    h('a', { href: `/#t${time}`, title: 'Show this moment on the Wire page' }, clock(time / 1000)),
+    h('a', { href: `/#t${time}`, title: t('Show this moment on the Wire page') }, clock(time / 1000)),
     h(
       'span',
-      null,
+      { lang: isTranslated ? undefined : 'en' },
       h('span', { class: isBad ? 'bad' : '' }, isBad ? `✕ ${text}` : text),
       more && h('span', { class: 'soft' }, ` · ${more}`),
     ),
@@ -56,10 +61,23 @@ function burstView(rows) {
         'li',
         { key: `${rows[0].time_us}+` },
         h('span'),
-        h('span', { class: 'soft' }, `and ${rows.length - shown.length} more changes to partitions`),
+        h('span', { class: 'soft' }, t('and {} more changes to partitions', rows.length - shown.length)),
       ),
     ...shown.map(rowView),
   ];
+}
+
+// The quorum's steps have a translation. The other rows are the lines of the terminal, in English.
+/** @type {(row: Row, steps: Step[]) => Row} */
+function inLanguage(row, steps) {
+  const step = steps.find(({ time_us: time, text }) => time === row.time_us && text === row.text);
+  if (!step?.text_phrase) return row;
+  return {
+    ...row,
+    text: translated(step.text_phrase),
+    more: row.more && translated(step.why_phrase ?? ''),
+    isTranslated: true,
+  };
 }
 
 export class News {
@@ -81,19 +99,24 @@ export class News {
     this.follower.stop();
   }
 
-  view() {
+  /** @param {Step[]} steps */
+  view(steps = []) {
     /** @type {Row[]} */
     const told = [...(this.follower.news ?? []), ...(this.follower.live?.rows.values() ?? [])];
     const rows = [...new Map(told.map((row) => [`${row.time_us} ${row.text}`, row])).values()].sort(
       (a, b) => a.time_us - b.time_us,
     );
-    const lines = burstsOf(rows).slice(-lines_max).flatMap(burstView).filter(Boolean).slice(-lines_max);
+    const lines = burstsOf(rows.map((row) => inLanguage(row, steps)))
+      .slice(-lines_max)
+      .flatMap(burstView)
+      .filter(Boolean)
+      .slice(-lines_max);
     return h(
       'section',
-      { class: 'news', 'aria-label': 'What happened' },
-      h('h2', null, 'What happened', h('small', null, 'newest first')),
+      { class: 'news', 'aria-label': t('What happened') },
+      h('h2', null, t('What happened'), h('small', null, t('newest first'))),
       lines.length === 0
-        ? h('p', { class: 'soft' }, 'Elections and changes to the in-sync replicas appear here.')
+        ? h('p', { class: 'soft' }, t('Elections and changes to the in-sync replicas appear here.'))
         : h('ol', null, lines.reverse()),
     );
   }

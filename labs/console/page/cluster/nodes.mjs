@@ -1,13 +1,14 @@
 // The nodes of the Cluster page. Each has one row: its part in the quorum, its work as a broker, and its buttons.
+import { plural, t } from '../labels.mjs';
+import { partitionsOf } from '../model/cluster.mjs';
 import { describedPicture, withNodes } from '../model/quorum.mjs';
-import { count, number } from '../model/text.mjs';
+import { number } from '../model/text.mjs';
 import { quorumPicture, sentenceOf } from '../quorum/picture.mjs';
 import { h } from '../view.mjs';
 
 /**
  * @typedef {import('../model/cluster.mjs').Cluster} Cluster
  * @typedef {import('../model/cluster.mjs').ClusterNode} ClusterNode
- * @typedef {import('../model/quorum.mjs').Picture} Picture
  * @typedef {import('./flows.mjs').Flow} Flow
  * @typedef {object} Parts
  * @property {import('../model/cluster.mjs').Quorum} quorum
@@ -18,12 +19,12 @@ import { h } from '../view.mjs';
 
 /** @type {(node: ClusterNode, isKnown: boolean) => string} */
 function shareOf({ partitions, leads, answers, is, roles }, isKnown) {
-  if (roles === 'controller') return 'not a broker';
-  if (!isKnown) return 'partitions unknown';
-  if (partitions === 0) return 'no partitions';
+  if (roles === 'controller') return t('not a broker');
+  if (!isKnown) return t('partitions unknown');
+  if (partitions === 0) return t('no partitions');
   return is === 'down' && !answers
-    ? `offline replica of ${count(partitions, 'partition')}`
-    : `leads ${number(leads)} of its ${count(partitions, 'partition')}`;
+    ? plural('offline replica of {} partition', 'offline replica of {} partitions', partitions)
+    : t('leads {} of its {}', number(leads), partitionsOf(partitions));
 }
 
 /** @type {(node: ClusterNode, flows: Flow[]) => string} */
@@ -33,7 +34,7 @@ function clientsOf({ id, is }, flows) {
   ];
   const parts = [true, false]
     .filter((writes) => is !== 'down' && names(writes).length > 0)
-    .map((writes) => `${writes ? 'producers' : 'consumers'}: ${names(writes).join(', ')}`);
+    .map((writes) => `${writes ? t('producers') : t('consumers')}: ${names(writes).join(', ')}`);
   return parts.join(' · ');
 }
 
@@ -47,8 +48,13 @@ function brokerView(node, cluster, flows) {
     h(
       'p',
       null,
-      h('span', { class: is === 'up' ? '' : 'bad', title: problem }, word),
-      h('span', { class: 'soft' }, ` · ${host ? `${host}:${port}` : 'address unknown'}`, rack && ` · rack ${rack}`),
+      h('span', { class: is === 'up' ? '' : 'bad', title: node.state !== 'killed' && problem }, word),
+      h(
+        'span',
+        { class: 'soft' },
+        ` · ${host ? `${host}:${port}` : t('address unknown')}`,
+        rack && ` · ${t('rack {}', rack)}`,
+      ),
     ),
     h('p', { class: 'soft' }, shareOf(node, cluster.cluster_id !== '')),
     h(
@@ -56,34 +62,26 @@ function brokerView(node, cluster, flows) {
       { class: 'soft clients', title: clients },
       answers &&
         outOfSync > 0 &&
-        h('span', { class: 'bad' }, `! ${number(outOfSync)} out of sync`, lag > 0 && `, ${number(lag)} behind`, ' '),
+        h(
+          'span',
+          { class: 'bad' },
+          `! ${t('{} out of sync', number(outOfSync))}`,
+          lag > 0 && `, ${t('{} behind', number(lag))}`,
+          ' ',
+        ),
       clients,
     ),
   );
 }
 
-// Without a recording, ./lab cluster still knows what it has done to its nodes.
-/** @type {(picture: Picture, cluster: Cluster, nodes: ClusterNode[]) => Picture} */
-function withConditions(picture, { links }, nodes) {
-  /** @type {Record<string, string>} */
-  const conditions = { killed: 'dead', paused: 'paused' };
-  const known = picture.nodes.map((member) => ({
-    ...member,
-    condition: conditions[nodes.find(({ id }) => id === member.id)?.state ?? ''] ?? '',
-    cut_from: links
-      .filter(({ from, to, cut }) => cut && (from === member.id || to === member.id))
-      .map(({ from, to }) => (from === member.id ? to : from)),
-  }));
-  return { ...picture, nodes: known };
-}
-
-/** @type {(cluster: Cluster, nodes: ClusterNode[], parts: Parts) => unknown} */
-export function nodesView(cluster, nodes, { quorum, timeline, orders, flows }) {
+/** @type {(state: import('./cluster_state.mjs').ClusterState, nodes: ClusterNode[], parts: Parts) => unknown} */
+export function nodesView(state, nodes, { quorum, timeline, orders, flows }) {
+  const cluster = /** @type {Cluster} */ (state.cluster);
   const step = timeline?.step;
   const ids = nodes.map(({ id }) => id);
   const picture = step
     ? withNodes(step.picture, ids)
-    : withConditions(withNodes(timeline?.now ?? describedPicture(cluster, quorum), ids), cluster, nodes);
+    : state.present(withNodes(timeline?.now ?? describedPicture(cluster, quorum), ids), timeline?.clock_us);
   const aside = (/** @type {number} */ id) => {
     const node = nodes.find((each) => each.id === id);
     return (
@@ -96,11 +94,11 @@ export function nodesView(cluster, nodes, { quorum, timeline, orders, flows }) {
   const { sentence, next, isBad } = quorum;
   return h(
     'section',
-    { class: `quorum ${step ? 'of-past' : ''} ${orders ? '' : 'without-orders'}`, 'aria-label': 'Quorum' },
+    { class: `quorum ${step ? 'of-past' : ''} ${orders ? '' : 'without-orders'}`, 'aria-label': t('Quorum') },
     h(
       'div',
       { class: 'quorum-head' },
-      h('h2', null, 'Quorum', h('small', null, 'its leader is the active controller')),
+      h('h2', null, t('Quorum'), h('small', null, t('its leader is the active controller'))),
       timeline?.controls(),
     ),
     h(

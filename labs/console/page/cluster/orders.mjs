@@ -1,5 +1,6 @@
 // Orders: the buttons that act on the nodes of ./lab cluster. Each names the command that does the same.
 import { send } from '../api.mjs';
+import { t } from '../labels.mjs';
 import { losesQuorum } from '../model/cluster.mjs';
 import { h } from '../view.mjs';
 
@@ -16,9 +17,10 @@ const commands = { kill: 'kill', pause: 'pause', resume: 'heal', revive: 'restar
  */
 const commandOf = (name, { node, other }) => ['./lab cluster', commands[name], node, other].filter(Boolean).join(' ');
 
-const warning =
-  'This loses the quorum: fewer than a majority of the controllers would remain. ' +
-  'Until they are back, no partition gets a new leader. Continue?';
+const warning = () =>
+  t(
+    'This loses the quorum: fewer than a majority of the controllers would remain. Until they are back, no partition gets a new leader. Continue?',
+  );
 
 export class Orders {
   /** @type {{ command: string, output: string } | undefined} */
@@ -40,7 +42,12 @@ export class Orders {
    * @param {Nodes} body
    */
   async give(name, body) {
-    if (['kill', 'pause', 'cut'].includes(name) && this.cluster && losesQuorum(this.cluster, body) && !confirm(warning))
+    if (
+      ['kill', 'pause', 'cut'].includes(name) &&
+      this.cluster &&
+      losesQuorum(this.cluster, body) &&
+      !confirm(warning())
+    )
       return;
     const order = { command: commandOf(name, body), output: '…' };
     this.last = order;
@@ -69,16 +76,16 @@ export class Orders {
    * @param {boolean} isAlone
    */
   ofNode({ id: node, state }, isAlone) {
-    if (state === 'killed') return this.button('revive', 'Restart', { node });
+    if (state === 'killed') return this.button('revive', t('Restart'), { node });
     if (state === 'paused') {
-      return [this.button('kill', 'Kill', { node }), this.button('resume', 'Resume', { node })];
+      return [this.button('kill', t('Kill'), { node }), this.button('resume', t('Resume'), { node })];
     }
     return [
-      this.button('kill', 'Kill', { node }),
-      this.button('pause', 'Pause', { node }),
+      this.button('kill', t('Kill'), { node }),
+      this.button('pause', t('Pause'), { node }),
       state === 'cut'
-        ? this.button('heal', 'Reconnect', { node })
-        : !isAlone && this.button('cut', 'Cut off', { node }),
+        ? this.button('heal', t('Reconnect'), { node })
+        : !isAlone && this.button('cut', t('Cut off'), { node }),
     ];
   }
 
@@ -98,21 +105,21 @@ export class Orders {
         h(
           'label',
           null,
-          'Link ',
+          `${t('Link')} `,
           h(
             'select',
             { name: 'link' },
             links.map(({ from, to, cut }) =>
-              h('option', { value: `${from} ${to}` }, `${from} – ${to}${cut ? ' (cut)' : ''}`),
+              h('option', { value: `${from} ${to}` }, `${from} – ${to}${cut ? ` (${t('cut')})` : ''}`),
             ),
           ),
         ),
-        h('button', { class: 'plain' }, 'Cut'),
+        h('button', { class: 'plain' }, t('Cut')),
         links.some(({ cut }) => cut) &&
           h(
             'button',
             { class: 'plain', type: 'button', title: commandOf('heal', {}), onclick: () => this.give('heal', {}) },
-            'Heal all',
+            t('Heal all'),
           ),
       )
     );

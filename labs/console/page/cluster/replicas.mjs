@@ -1,6 +1,7 @@
 // A column for each node, with its replica of each partition. A bar is a log. It is
 // hatched where the replica lacks what the in-sync replicas have.
 import { path } from '../api.mjs';
+import { t } from '../labels.mjs';
 import { moveOf, placeOf, problemsOf, replicaOf } from '../model/cluster.mjs';
 import { h } from '../view.mjs';
 
@@ -50,8 +51,8 @@ const row = (partition, nodes, changes) =>
     h(
       'th',
       { scope: 'row' },
-      h('a', { href: path('t', partition.topic, partition.index) }, placeOf(partition)),
-      h('small', null, ` epoch ${partition.epoch}`),
+      h('a', { href: path('t', partition.topic, partition.index), translate: 'no' }, placeOf(partition)),
+      h('small', null, ` ${t('epoch {}', partition.epoch)}`),
       moveOf(partition) && h('div', { class: 'soft' }, moveOf(partition)),
       problemsOf(partition).map((problem) => h('div', { class: 'bad' }, problem)),
     ),
@@ -66,15 +67,15 @@ const row = (partition, nodes, changes) =>
 export const replicaTable = (partitions, nodes, changes) =>
   h(
     'table',
-    { class: 'replicas', 'aria-label': 'Replicas' },
+    { class: 'replicas', 'aria-label': t('Replicas') },
     h(
       'thead',
       null,
       h(
         'tr',
         null,
-        h('th', { scope: 'col' }, 'Partition'),
-        nodes.map(({ id }) => h('th', { key: id, scope: 'col' }, `on node ${id}`)),
+        h('th', { scope: 'col' }, t('Partition')),
+        nodes.map(({ id }) => h('th', { key: id, scope: 'col' }, t('on node {}', id))),
       ),
     ),
     h(

@@ -1,7 +1,8 @@
 // What the pages of the course share: the reader's language, the state of grading, and staying current
 // with what happens in a terminal.
 import { get, listen } from '../api.mjs';
-import { preferredLanguage, t, useLabels } from '../labels.mjs';
+import { preferredLanguage, t } from '../labels.mjs';
+import { languageMenu } from '../parts/language_menu.mjs';
 import { h } from '../view.mjs';
 
 /** @typedef {import('./types.mjs').App} App */
@@ -9,9 +10,6 @@ import { h } from '../view.mjs';
 
 /** @type {Map<string, number>} how far each address was scrolled when the reader left it */
 const scrolled = new Map();
-
-/** @type {(code: string) => string | undefined} */
-const nameOfLanguage = (code) => new Intl.DisplayNames([code, 'en'], { type: 'language' }).of(code);
 
 /** @template {import('./types.mjs').Languages} Answer */
 export class CoursePlace {
@@ -56,10 +54,6 @@ export class CoursePlace {
     this.stops.forEach((stop) => stop());
   }
 
-  get labels() {
-    return this.answer?.labels;
-  }
-
   load() {
     const turn = ++this.asked;
     const query = new URLSearchParams({ ...this.query, lang: preferredLanguage() });
@@ -68,9 +62,9 @@ export class CoursePlace {
         this.isMissing = error.status === 404;
         throw error;
       });
+      await this.app.translated;
       if (turn !== this.asked) return;
       this.answer = answer;
-      useLabels(answer.labels);
       await this.loaded(answer);
       this.app.redraw();
     }, this);
@@ -126,21 +120,11 @@ export class CoursePlace {
 
   languageChoice() {
     const { language = '', languages = [] } = this.answer ?? {};
-    const choose = (/** @type {{ target: HTMLSelectElement }} */ { target }) => {
-      localStorage.setItem('language', target.value);
-      if (this.answer) this.answer.language = target.value;
+    return languageMenu(languages, language, (code) => {
+      this.app.setLanguage(code);
+      if (this.answer) this.answer.language = code;
       this.load();
-    };
-    return h(
-      'select',
-      {
-        class: 'language',
-        'aria-label': t('Language of the texts'),
-        onchange: choose,
-        value: languages.includes(language) ? language : 'en',
-      },
-      languages.map((code) => h('option', { value: code, lang: code }, nameOfLanguage(code))),
-    );
+    });
   }
 
   moved() {

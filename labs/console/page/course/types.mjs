@@ -3,7 +3,7 @@
 /**
  * @typedef {{ id: string, title: string, goal: string, state: 'new' | 'begun' | 'passed',
  *             chapter: string, minutes: number, short: boolean }} Summary
- * @typedef {{ language: string, languages: string[], labels: Record<string, string> }} Languages
+ * @typedef {{ language: string, languages: string[] }} Languages
  * @typedef {Languages & { chapters: { title: string, labs: Summary[] }[], next: Summary | null }} Chapters
  *
  * @typedef {{ path: string, shown: string, address: string }} KnownText
@@ -37,6 +37,8 @@
  * @typedef {object} App
  * @property {{ why_no_grading?: string }} console
  * @property {() => void} redraw
+ * @property {(code: string) => void} setLanguage
+ * @property {Promise<unknown>} translated
  * @property {(path: string) => Promise<void>} go
  * @property {(text: string) => unknown} waiting
  * @property {(error: unknown) => void} fail

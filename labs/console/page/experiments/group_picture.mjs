@@ -1,7 +1,8 @@
 // The picture of a group in the experiment: a row for each partition, and a card for each consumer.
 import { path } from '../api.mjs';
+import { plural, t } from '../labels.mjs';
 import { clientIdOf, lengthOf } from '../model/group_experiment.mjs';
-import { count, number, offsets } from '../model/text.mjs';
+import { number, offsets } from '../model/text.mjs';
 import { hue, who } from '../parts/who.mjs';
 import { h } from '../view.mjs';
 
@@ -15,11 +16,11 @@ import { h } from '../view.mjs';
 
 const hues = 5;
 const smallest_scale = 200;
-const columns = ['End offset', 'Committed', 'Lag', 'Not processed', 'Processed twice'];
+const columns = () => [t('End offset'), t('Committed'), t('Lag'), t('Not processed'), t('Processed twice')];
 
 /** @param {{ name: string }} consumer */
 const actorOf = ({ name }) => ({
-  name: `consumer ${name}`,
+  name: t('consumer {}', name),
   short: name,
   hue: (name.charCodeAt(0) - 'A'.charCodeAt(0)) % hues,
   isClient: true,
@@ -48,15 +49,15 @@ function logView({ end, committed, processed, repeated }, scale) {
     );
   const bars = [
     ...processed.map(({ consumer, ...range }) =>
-      bar(range, `processed ${hue(actorOf(consumer))}`, `Processed by ${consumer.name}`, consumer.name),
+      bar(range, `processed ${hue(actorOf(consumer))}`, t('Processed by {}', consumer.name), consumer.name),
     ),
-    ...repeated.map((range) => bar(range, 'repeated', 'Processed twice')),
+    ...repeated.map((range) => bar(range, 'repeated', t('Processed twice'))),
   ];
-  const label = bars.map(({ props }) => props.title).join('. ') || 'Nothing is processed yet';
+  const label = bars.map(({ props }) => props.title).join('. ') || t('Nothing is processed yet');
   return h(
     'div',
     { class: 'order-log', role: 'img', 'aria-label': label },
-    end ? bar({ from: 0, to: end }, 'stored', 'Stored') : undefined,
+    end ? bar({ from: 0, to: end }, 'stored', t('Stored')) : undefined,
     bars,
     committed !== null && h('b', { style: { left: percent(committed) } }, '▲'),
   );
@@ -74,7 +75,7 @@ function partitionRow(partition, group) {
       'td',
       null,
       consumer ? who(actorOf(consumer)) : (owner ?? '–'),
-      consumer?.state === 'killed' && h('span', { class: 'bad' }, ' ✕ killed'),
+      consumer?.state === 'killed' && h('span', { class: 'bad' }, ` ✕ ${t('killed')}`),
     ),
     h('td', null, logView(partition, scaleOf(group.partitions))),
     [end, committed, lag, waiting].map((value) => h('td', { class: 'n' }, value === null ? '–' : number(value))),
@@ -84,12 +85,15 @@ function partitionRow(partition, group) {
 
 /** @type {(consumer: Member, group: Group) => string} */
 function statusOf({ state, isMember, owned }, group) {
-  if (state === 'stopped') return state;
-  if (state !== 'running') return `✕ ${state}${isMember ? ', but still a member' : ''}`;
-  if (!isMember) return 'joining …';
-  if (group.state !== 'Stable') return 'rebalancing …';
-  if (owned.length === 0) return 'idle: owns no partition';
-  return `owns ${owned.length > 1 ? 'partitions' : 'partition'} ${owned.join(', ')}`;
+  if (state === 'stopped') return t('stopped');
+  if (state !== 'running') {
+    const word = state === 'killed' ? t('killed') : t('failed');
+    return `✕ ${isMember ? t('{}, but still a member', word) : word}`;
+  }
+  if (!isMember) return t('joining …');
+  if (group.state !== 'Stable') return t('rebalancing …');
+  if (owned.length === 0) return t('idle: owns no partition');
+  return owned.length > 1 ? t('owns partitions {}', owned.join(', ')) : t('owns partition {}', owned[0]);
 }
 
 /** @type {(consumer: Member, group: Group, button?: Button) => unknown} */
@@ -97,18 +101,23 @@ function consumerCard(consumer, group, button) {
   const { name, state, slow, processed, problem } = consumer;
   return h(
     'li',
-    { key: name, 'data-state': state, 'aria-label': `Consumer ${name}` },
+    { key: name, 'data-state': state, 'aria-label': t('Consumer {}', name) },
     h('div', null, who(actorOf(consumer)), ' ', statusOf(consumer, group)),
-    h('div', { class: 'soft' }, `processed ${count(lengthOf(processed), 'order')}`, slow && ' · slow'),
+    h(
+      'div',
+      { class: 'soft' },
+      t('processed {}', plural('{} order', '{} orders', lengthOf(processed))),
+      slow && ` · ${t('slow')}`,
+    ),
     problem && h('div', { class: 'bad' }, problem),
     state === 'running' &&
       button &&
       h(
         'div',
         { class: 'buttons' },
-        button('Stop', 'stop', { consumer: name }),
-        button('Kill', 'kill', { consumer: name }),
-        button(slow ? 'Speed up' : 'Slow down', 'slow', { consumer: name, slow: !slow }),
+        button(t('Stop'), 'stop', { consumer: name }),
+        button(t('Kill'), 'kill', { consumer: name }),
+        button(slow ? t('Speed up') : t('Slow down'), 'slow', { consumer: name, slow: !slow }),
       ),
   );
 }
@@ -118,13 +127,13 @@ export function groupPicture(group, button) {
   const { id, name, state, partitions, consumers } = group;
   return h(
     'section',
-    { key: name, class: 'group-picture', 'aria-label': `Group ${name}` },
+    { key: name, class: 'group-picture', 'aria-label': t('Group {}', name) },
     h(
       'h2',
       null,
-      `Group ${name}`,
-      state && h('small', null, h('a', { href: path('groups', id) }, id), ` · ${state}`),
-      button?.('Add a consumer', 'add', { group: name }),
+      t('Group {}', name),
+      state && h('small', { translate: 'no' }, h('a', { href: path('groups', id) }, id), ` · ${state}`),
+      button?.(t('Add a consumer'), 'add', { group: name }),
     ),
     h(
       'table',
@@ -135,8 +144,8 @@ export function groupPicture(group, button) {
         h(
           'tr',
           null,
-          ['Partition', 'Owner', 'Orders'].map((title) => h('th', null, title)),
-          columns.map((title) => h('th', { class: 'n' }, title)),
+          [t('Partition'), t('Owner'), t('Orders')].map((title) => h('th', null, title)),
+          columns().map((title) => h('th', { class: 'n' }, title)),
         ),
       ),
       h(
@@ -153,12 +162,13 @@ export function groupPicture(group, button) {
   );
 }
 
-export const legend = h(
-  'p',
-  { class: 'order-legend soft' },
-  h('span', null, h('i', { class: 'processed by-0' }, 'A'), ' processed by A'),
-  h('span', null, h('i', { class: 'repeated' }), ' processed twice'),
-  h('span', null, h('i', { class: 'stored' }), ' not processed'),
-  h('span', null, '▲ committed offset'),
-  h('span', null, 'The lag is the end offset minus the committed offset.'),
-);
+export const legend = () =>
+  h(
+    'p',
+    { class: 'order-legend soft' },
+    h('span', null, h('i', { class: 'processed by-0' }, 'A'), ` ${t('processed by A')}`),
+    h('span', null, h('i', { class: 'repeated' }), ` ${t('processed twice')}`),
+    h('span', null, h('i', { class: 'stored' }), ` ${t('not processed')}`),
+    h('span', null, `▲ ${t('committed offset')}`),
+    h('span', null, t('The lag is the end offset minus the committed offset.')),
+  );

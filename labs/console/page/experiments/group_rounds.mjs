@@ -1,7 +1,8 @@
 // The rounds of the consumer group experiment. Each round starts with the same topic and consumers, and
 // each step changes one thing. A step sends a command, and then waits until it can observe the effect.
-import { lengthOf } from '../model/group_experiment.mjs';
-import { count, number } from '../model/text.mjs';
+import { plural, t } from '../labels.mjs';
+import { groupOf, lengthOf } from '../model/group_experiment.mjs';
+import { number } from '../model/text.mjs';
 import { correct, wrong } from './guide.mjs';
 
 /**
@@ -9,37 +10,42 @@ import { correct, wrong } from './guide.mjs';
  * @typedef {object} GroupStep
  * @property {(seen: any[]) => string} words gets the observations of the earlier steps
  * @property {string} button
- * @property {[string, object]} command
+ * @property {[string, Record<string, unknown>]} command
  * @property {string} during
  * @property {(group: Group, before: Snapshot) => unknown} observe returns false until the effect is visible
  * @typedef {ReturnType<typeof snapshotOf>} Snapshot
+ * @typedef {{ title: string, question: string, choices: import('./guide.mjs').Choice[], steps: GroupStep[],
+ *             result: (seen: any[]) => string }} Plan
+ * @typedef {import('../model/group_experiment.mjs').Run} Run
+ * @typedef {{ run: Run, execute: (command: string, body: object) => Promise<Run>, stage: number,
+ *             started_ms: number, seen?: unknown[], before: Snapshot }} Scene
  */
 
 const orders_to_watch = 150;
 const visible_backlog = 50;
 
 /** @param {Group} group */
-export const snapshotOf = ({ partitions, repeated }) => ({
+const snapshotOf = ({ partitions, repeated }) => ({
   sent: partitions.reduce((sum, { end }) => sum + (end ?? 0), 0),
   backlog: Math.max(...partitions.map(({ waiting }) => waiting ?? 0)),
   repeated,
 });
 
-/** @type {GroupStep} */
-const start = {
-  words: () => 'Customers send 30 orders a second to three partitions. One consumer can process 20 orders a second.',
-  button: 'Start three consumers',
+/** @type {() => GroupStep} */
+const start = () => ({
+  words: () => t('Customers send 30 orders a second to three partitions. One consumer can process 20 orders a second.'),
+  button: t('Start three consumers'),
   command: ['start', { partitions: 3, consumers: 3, keys: 'many' }],
-  during: 'The consumers join the group, start processing, and commit their offsets …',
+  during: t('The consumers join the group, start processing, and commit their offsets …'),
   observe: (group) => group.isSettled && group.partitions.every(({ committed }) => committed) && snapshotOf(group),
-};
+});
 
 /** @type {(words: GroupStep['words']) => GroupStep} */
 const addConsumer = (words) => ({
   words,
-  button: 'Add consumer D',
+  button: t('Add consumer D'),
   command: ['add', { group: 'packing' }],
-  during: 'The group rebalances: it assigns the partitions again. Watch what consumer D gets …',
+  during: t('The group rebalances: it assigns the partitions again. Watch what consumer D gets …'),
   observe: (group, before) =>
     group.isSettled &&
     snapshotOf(group).sent >= before.sent + orders_to_watch && {
@@ -56,113 +62,172 @@ const takeoverFrom = (name) => (group, before) => {
   if (!gone || gone.state === 'running' || !group.isSettled) return false;
   const ms = Math.max(...group.consumers.map((consumer) => consumer.assigned_ms)) - gone.exited_ms;
   const isPassed = gone.processed.every(({ partition, to }) => group.partitions[partition].position > to);
-  return (
-    ms >= 0 &&
-    isPassed &&
-    `paused the partition for ${(ms / 1000).toFixed(1)} s, and ${count(group.repeated - before.repeated, 'order was', 'orders were')} processed twice`
-  );
+  return ms >= 0 && isPassed && { seconds: (ms / 1000).toFixed(1), repeated: group.repeated - before.repeated };
 };
 
-/** @type {(import('./guide.mjs').Round & { steps: GroupStep[], result: (seen: any[]) => string })[]} */
-const rounds = [
+/** @type {(takeover: { seconds: string, repeated: number }) => string} */
+const effectOf = ({ seconds, repeated }) =>
+  t(
+    'paused the partition for {} s, and {}',
+    seconds,
+    plural('{} order was processed twice', '{} orders were processed twice', repeated),
+  );
+
+/** @type {() => Plan[]} */
+const plans = () => [
   {
-    title: 'A fourth consumer',
-    question:
+    title: t('A fourth consumer'),
+    question: t(
       'Three consumers in one group read a topic with three partitions. What happens when a fourth consumer joins the group?',
+    ),
     choices: [
       wrong(
-        'Each consumer gets a quarter of the orders.',
-        'A consumer group assigns whole partitions. It does not distribute single records.',
+        t('Each consumer gets a quarter of the orders.'),
+        t('A consumer group assigns whole partitions. It does not distribute single records.'),
       ),
       wrong(
-        'The new consumer gets a copy of every order.',
-        'That would happen in another group. The members of one group divide the work.',
+        t('The new consumer gets a copy of every order.'),
+        t('That would happen in another group. The members of one group divide the work.'),
       ),
       correct(
-        'One of the four consumers gets no orders.',
-        'Each partition has one owner in a group, so three partitions keep at most three consumers busy. The idle consumer can take over if another one fails.',
+        t('One of the four consumers gets no orders.'),
+        t(
+          'Each partition has one owner in a group, so three partitions keep at most three consumers busy. The idle consumer can take over if another one fails.',
+        ),
       ),
     ],
-    steps: [start, addConsumer(() => 'Each consumer owns one partition.')],
+    steps: [start(), addConsumer(() => t('Each consumer owns one partition.'))],
     result: ([, { owned, processed }]) =>
-      `consumer D got ${count(owned, 'partition')}, and processed ${count(processed, 'order')}.`,
+      t(
+        'consumer D got {}, and processed {}.',
+        plural('{} partition', '{} partitions', owned),
+        plural('{} order', '{} orders', processed),
+      ),
   },
   {
-    title: 'A clean stop and a kill',
-    question:
+    title: t('A clean stop and a kill'),
+    question: t(
       'The consumers commit the offsets of processed orders every 5 s. You stop one consumer cleanly, and later kill another one. What is different after the kill?',
+    ),
     choices: [
       wrong(
-        'Nothing, because the broker notices the closed connection.',
-        'A closed connection does not remove a member. The broker waits for its heartbeats until `session.timeout.ms` has passed.',
+        t('Nothing, because the broker notices the closed connection.'),
+        t(
+          'A closed connection does not remove a member. The broker waits for its heartbeats until `session.timeout.ms` has passed.',
+        ),
       ),
       correct(
-        'Its partition waits longer, and some orders are processed twice.',
-        'A consumer that stops cleanly commits and leaves the group. A killed consumer does neither, so the group waits for its session timeout, and then resumes from its last commit.',
+        t('Its partition waits longer, and some orders are processed twice.'),
+        t(
+          'A consumer that stops cleanly commits and leaves the group. A killed consumer does neither, so the group waits for its session timeout, and then resumes from its last commit.',
+        ),
       ),
       wrong(
-        'Its partition waits longer, and the uncommitted orders are lost.',
-        'Reading removes nothing from a partition. The next owner reads every order from the committed offset on.',
+        t('Its partition waits longer, and the uncommitted orders are lost.'),
+        t('Reading removes nothing from a partition. The next owner reads every order from the committed offset on.'),
       ),
     ],
     steps: [
-      start,
+      start(),
       {
-        words: () => 'Watch partition 0, which consumer A owns.',
-        button: 'Stop consumer A',
+        words: () => t('Watch partition 0, which consumer A owns.'),
+        button: t('Stop consumer A'),
         command: ['stop', { consumer: 'A' }],
-        during: 'Consumer A commits, and leaves the group …',
+        during: t('Consumer A commits, and leaves the group …'),
         observe: takeoverFrom('A'),
       },
-      addConsumer(([, stop]) => `The stop ${stop}. For a fair comparison, go back to three consumers.`),
+      addConsumer(([, stop]) => t('The stop {}. For a fair comparison, go back to three consumers.', effectOf(stop))),
       {
-        words: () => 'Watch partition 0 again, which consumer B now owns.',
-        button: 'Kill consumer B',
+        words: () => t('Watch partition 0 again, which consumer B now owns.'),
+        button: t('Kill consumer B'),
         command: ['kill', { consumer: 'B' }],
-        during: 'Consumer B sends no more heartbeats. Its `session.timeout.ms` is 10 s; the default is 45 s …',
+        during: t('Consumer B sends no more heartbeats. Its `session.timeout.ms` is 10 s; the default is 45 s …'),
         observe: takeoverFrom('B'),
       },
     ],
-    result: ([, stop, , kill]) => `the stop ${stop}. The kill ${kill}.`,
+    result: ([, stop, , kill]) => t('the stop {}. The kill {}.', effectOf(stop), effectOf(kill)),
   },
   {
-    title: 'A hot key',
-    question:
+    title: t('A hot key'),
+    question: t(
       'Three consumers can process 20 orders a second each, and 30 arrive. The key is the customer. What happens when one customer places 90% of the orders?',
+    ),
     choices: [
       correct(
-        'One partition falls behind, even with a fourth consumer.',
-        'All orders with one key go to one partition, which has one owner. You need a faster consumer, or a finer key such as the order ID, which gives up the ordering per customer.',
+        t('One partition falls behind, even with a fourth consumer.'),
+        t(
+          'All orders with one key go to one partition, which has one owner. You need a faster consumer, or a finer key such as the order ID, which gives up the ordering per customer.',
+        ),
       ),
       wrong(
-        'One partition falls behind until you add a fourth consumer.',
-        'Two members of a consumer group never share a partition, however large its lag is.',
+        t('One partition falls behind until you add a fourth consumer.'),
+        t('Two members of a consumer group never share a partition, however large its lag is.'),
       ),
       wrong(
-        'The group keeps up, because it can process 60 orders a second.',
-        "The key's hash selects the partition. Kafka does not move records to consumers that have spare time.",
+        t('The group keeps up, because it can process 60 orders a second.'),
+        t("The key's hash selects the partition. Kafka does not move records to consumers that have spare time."),
       ),
     ],
     steps: [
-      start,
+      start(),
       {
-        words: () => 'The orders come from many customers. Watch the column "Not processed".',
-        button: 'Make one key hot',
+        words: () => t('The orders come from many customers. Watch the column "Not processed".'),
+        button: t('Make one key hot'),
         command: ['orders', { keys: 'hot' }],
-        during: 'The rate is the same, but nine of ten orders now have the same key …',
+        during: t('The rate is the same, but nine of ten orders now have the same key …'),
         observe: (group, before) => snapshotOf(group).backlog >= before.backlog + visible_backlog && snapshotOf(group),
       },
-      addConsumer(() => 'One partition is falling behind. Try to help it with another consumer.'),
+      addConsumer(() => t('One partition is falling behind. Try to help it with another consumer.')),
     ],
     result: ([even, hot, helped]) =>
-      `the busiest partition had ${count(even.backlog, 'unprocessed order')} with many keys, ${number(hot.backlog)} with the hot key, and ${number(helped.backlog)} after consumer D joined.`,
+      t(
+        'the busiest partition had {} with many keys, {} with the hot key, and {} after consumer D joined.',
+        plural('{} unprocessed order', '{} unprocessed orders', even.backlog),
+        number(hot.backlog),
+        number(helped.backlog),
+      ),
   },
 ];
 
-export const script = {
+/** @type {(step: GroupStep) => import('./guide.mjs').Stage<Scene>[]} */
+const stagesOf = ({ words, button, command, during, observe }) => [
+  {
+    words: ({ seen = [] }) => words(seen),
+    button: () => button,
+    act: async ({ execute }) => {
+      const run = await execute(...command);
+      return { started_ms: run.started_ms, before: snapshotOf(groupOf(run, 'packing')) };
+    },
+  },
+  {
+    words: () => during,
+    until: ({ run, seen = [], before }) => {
+      const observation = observe(groupOf(run, 'packing'), before);
+      return Boolean(observation) && { seen: [...seen, observation] };
+    },
+  },
+];
+
+// Another tab, or a script, can stop the run or one of its consumers.
+/** @type {(plan: Plan, scene: Scene) => string | false} */
+function interruptionOf({ steps }, { stage, run, started_ms: started }) {
+  if (stage === 0) return false;
+  if (run?.started_ms !== started || run.state !== 'running') return t("This round's consumers have stopped.");
+  const planned = steps.slice(0, Math.ceil(stage / 2)).map(({ command: [, body] }) => body.consumer);
+  const gone = run.consumers.find(({ name, state }) => state !== 'running' && !planned.includes(name));
+  return gone !== undefined && t('Consumer {} has stopped.', gone.name);
+}
+
+/** @type {() => import('./guide.mjs').Script<Scene>} */
+export const script = () => ({
   id: 'group-experiment',
-  title: 'Experiment: how does a group share the work?',
-  intro: 'In three rounds, you add, stop and kill real consumers. You predict each result first.',
-  conclusion: 'Now try your own ideas below. For example, slow down a consumer, or add a second group.',
-  rounds,
-};
+  title: t('Experiment: how does a group share the work?'),
+  intro: t('In three rounds, you add, stop and kill real consumers. You predict each result first.'),
+  conclusion: t('Now try your own ideas below. For example, slow down a consumer, or add a second group.'),
+  rounds: plans().map((plan) => ({
+    ...plan,
+    stages: plan.steps.flatMap(stagesOf),
+    result: ({ seen = [] }) => plan.result(seen),
+    interruption: (scene) => interruptionOf(plan, scene),
+  })),
+});

@@ -1,20 +1,82 @@
-// Guide: leads through the rounds of an experiment. Each round asks for a prediction, runs its steps,
+// Guide: leads through the rounds of an experiment. Each round asks for a prediction, runs its stages,
 // and then explains the result. The progress survives a reload of the tab.
+//
+// An experiment is a Script: its layout, its texts, and what each stage does. All checks of the cluster are
+// here and in requirements.mjs. A round begins with all nodes running, and expects a node to be down only
+// after a stage has said so. Any other change, from whatever source, interrupts the round.
 import { t, withCode } from '../labels.mjs';
+import { copyable } from '../parts/copyable.mjs';
 import { question } from '../parts/question.mjs';
 import { h } from '../view.mjs';
+import {
+  conditionsAfter,
+  differenceFrom,
+  isDone,
+  layoutStep,
+  orderStep,
+  preparationStep,
+  silenceStep,
+} from './requirements.mjs';
 
 /**
- * @typedef {{ words: string, button?: string, act?: () => unknown }} Step without `act`, the learner waits
+ * @typedef {{ words: string, button?: string, act?: () => unknown, command?: string, isInstant?: boolean }} Step
+ *   without `act`, the learner waits, or types the command; an instant `act` changes only the progress
  * @typedef {{ text: string, why: string, correct: boolean }} Choice
- * @typedef {{ title: string, question: string, choices: Choice[] }} Round
- * @typedef {{ id: string, title: string, intro: string, conclusion: string, rounds: Round[] }} Script
+ * @typedef {Record<string, any>} Notes what the stages of this round have noted
  * @typedef {object} Progress
  * @property {boolean} isRunning
  * @property {number} round
  * @property {number | null} [prediction] null if the learner skipped the question
  * @property {string[]} results
- * @property {Record<string, any>} notes what the experiment has observed in this round
+ * @property {Notes} notes the guide's own are `stage`, `expected`, `order` and `interruption`
+ */
+
+/**
+ * A stage has one of `act`, `order` and `until`. A scene is the notes, with what the page observes now.
+ * @template Scene
+ * @typedef {object} Stage
+ * @property {(scene: Scene) => string | false} [awaits] what has to happen first, until it has
+ * @property {(scene: Scene) => string} words
+ * @property {(scene: Scene) => string} [button] of `act`
+ * @property {(scene: Scene) => Promise<Notes | void>} [act]
+ * @property {string} [during] the words while `act` runs
+ * @property {(scene: Scene) => import('./requirements.mjs').Order | false} [order] ends when the node's state has changed
+ * @property {(scene: Scene) => Notes | false} [until] ends when it returns notes
+ */
+
+/**
+ * @template Scene
+ * @typedef {object} Round
+ * @property {string} title
+ * @property {string} question
+ * @property {Choice[]} choices
+ * @property {Stage<Scene>[]} stages
+ * @property {(scene: Scene) => string} result
+ * @property {(scene: Scene) => Notes | false} [watch] notes what no single stage sees
+ * @property {(scene: Scene) => string | false} [interruption] why the round cannot go on, apart from the nodes
+ */
+
+/**
+ * @template Scene
+ * @typedef {object} Script
+ * @property {string} id
+ * @property {string} [layout] without one, any cluster will do
+ * @property {string} title
+ * @property {string} intro
+ * @property {string} conclusion
+ * @property {Stage<Scene>} [opening] an `until` that each round passes first
+ * @property {Round<Scene>[]} rounds
+ */
+
+/**
+ * @typedef {object} Host the page of the experiment
+ * @property {() => Script<any>} script in the reader's language
+ * @property {import('../cluster/cluster_state.mjs').ClusterState} state
+ * @property {() => object} observe its part of the scene
+ * @property {() => void} [onAct] before an action
+ * @property {() => unknown} [refresh] after an action, before the guide looks again
+ * @property {(round: any, scene: any) => void} [onResult]
+ * @property {() => unknown} onLeave stops what the current round has started
  */
 
 /** @type {Progress} */
@@ -24,21 +86,32 @@ const untouched = { isRunning: false, round: 0, prediction: undefined, results: 
 export const correct = (text, why) => ({ text, why, correct: true });
 /** @type {(text: string, why: string) => Choice} */
 export const wrong = (text, why) => ({ text, why, correct: false });
+export const unexpected = () => t('The round took another course than planned.');
 
 export class Guide {
-  isBusy = false;
+  /** @type {Step | undefined} what is shown while an action runs */
+  taken;
 
-  /**
-   * @param {import('../place.mjs').App} app
-   * @param {Script} script
-   * @param {() => unknown} onLeave stops what the current round has started
-   */
-  constructor(app, script, onLeave) {
-    this.app = app;
-    this.script = script;
-    this.onLeave = onLeave;
+  /** @param {Host} host */
+  constructor(host) {
+    this.app = host.state.app;
+    this.host = host;
     /** @type {Progress} */
-    this.progress = { ...untouched, ...JSON.parse(sessionStorage.getItem(script.id) ?? '{}') };
+    this.progress = { ...untouched, ...JSON.parse(sessionStorage.getItem(this.script.id) ?? '{}') };
+  }
+
+  get script() {
+    return this.host.script();
+  }
+
+  /** @returns {Step | undefined} */
+  get obstacle() {
+    return layoutStep(this.host.state, this.script.layout, () => this.begin());
+  }
+
+  get isRunning() {
+    const { isRunning, round } = this.progress;
+    return isRunning && round < this.script.rounds.length && !this.obstacle;
   }
 
   /** @param {Partial<Progress>} changes */
@@ -47,7 +120,7 @@ export class Guide {
     this.app.redraw();
   }
 
-  /** @param {Record<string, unknown>} notes */
+  /** @param {Notes} notes */
   note(notes) {
     this.save({ notes: { ...this.progress.notes, ...notes } });
   }
@@ -56,40 +129,119 @@ export class Guide {
     this.save({ ...untouched, isRunning: true });
   }
 
-  /** @type {(result: string) => Step} */
-  finishRound(result) {
-    this.save({ results: [...this.progress.results, result] });
-    return { words: result };
+  get scene() {
+    return { ...this.progress.notes, ...this.host.observe() };
   }
 
+  /** @param {Notes | void} notes */
+  advance(notes) {
+    this.note({ ...notes, stage: (this.progress.notes.stage ?? -1) + 1, order: undefined });
+  }
+
+  /** @returns {Step} */
+  openingStep() {
+    const { state } = this.host;
+    const { layout, opening } = this.script;
+    const preparation = silenceStep(state, layout) ?? (layout ? preparationStep(state) : undefined);
+    if (preparation) return preparation;
+    const notes = opening?.until?.(this.scene);
+    if (opening && !notes) return { words: opening.words(this.scene) };
+    this.advance(notes || {});
+    return this.nextStep();
+  }
+
+  /** @type {(interruption: string) => Step} */
+  interruptedStep(interruption) {
+    const again = () => this.save({ notes: {} });
+    if (this.progress.notes.stage === 0) {
+      again(); // nothing has been done yet
+      return { words: interruption };
+    }
+    if (!this.progress.notes.interruption) this.note({ interruption });
+    const words = `${interruption} ${t('The round did not plan that, so its result would not answer the question.')}`;
+    return { words, button: t('Repeat the round'), act: again, isInstant: true };
+  }
+
+  /** @returns {Step} */
+  nextStep() {
+    const { state } = this.host;
+    const { layout, rounds } = this.script;
+    const round = rounds[this.progress.round];
+    const { stage: index, expected = {}, order: noted, interruption } = this.progress.notes;
+    if (index === undefined) return this.openingStep();
+    if (interruption) return this.interruptedStep(interruption);
+    const watched = round.watch?.(this.scene);
+    if (watched) this.note(watched);
+    const { scene } = this;
+    const stage = round.stages[index];
+    if (!stage) {
+      const result = round.result(scene);
+      this.host.onResult?.(round, scene);
+      this.save({ results: [...this.progress.results, result] });
+      return { words: result };
+    }
+    // The order is noted at once: after a kill, another node is the leader.
+    const order = noted ?? (stage.order?.(scene) || undefined);
+    if (order && !noted) this.note({ order });
+    const difference = (layout && differenceFrom(state, expected, order)) || round.interruption?.(scene);
+    if (difference) return this.interruptedStep(difference);
+    const notes = order && isDone(state, order) ? { expected: conditionsAfter(order, expected) } : stage.until?.(scene);
+    if (!notes) return silenceStep(state, layout) ?? this.stepOf(stage, scene, order);
+    this.advance(notes);
+    return this.nextStep();
+  }
+
+  /** @type {(stage: Stage<any>, scene: object, order?: import('./requirements.mjs').Order) => Step} */
+  stepOf({ awaits, words, button, act, during }, scene, order) {
+    const awaited = awaits?.(scene);
+    if (awaited) return { words: awaited };
+    if (order) return orderStep(this.host.state, order, words(scene));
+    if (!act) return { words: words(scene) };
+    return {
+      words: words(scene),
+      button: button?.(scene),
+      act: async () => {
+        if (during) this.taken = { words: during };
+        this.advance(await act(scene));
+      },
+    };
+  }
+
+  // The guide makes its next check only with a state from after the action.
   /** @param {Step} step */
-  async take({ act }) {
-    if (this.isBusy || !act) return;
-    this.isBusy = true;
+  async take({ words, act }) {
+    this.taken = { words };
+    this.host.onAct?.();
     this.app.redraw();
-    await act();
-    this.isBusy = false;
+    await this.app.try(async () => act?.());
+    await Promise.all([this.host.state.refresh.now(), this.host.refresh?.()]);
+    this.taken = undefined;
     this.app.redraw();
   }
 
   // The button is never `disabled`, so that it keeps the keyboard's focus between steps.
   /** @type {(step: Step, ...more: unknown[]) => unknown} */
   stepView(step, ...more) {
-    return h(
-      'p',
-      { key: 'step', class: 'next-step' },
+    const isOff = Boolean(this.taken) || !step.act;
+    const onclick = () => isOff || (step.isInstant ? step.act?.() : this.take(step));
+    return [
       h(
-        'button',
-        { class: 'plain strong', 'aria-disabled': `${this.isBusy || !step.act}`, onclick: () => this.take(step) },
-        step.button ?? t('Wait …'),
+        'p',
+        { key: 'step', class: 'next-step' },
+        !step.command &&
+          h(
+            'button',
+            { key: 'next', class: 'plain strong', 'aria-disabled': `${isOff}`, onclick },
+            step.button ?? t('Wait …'),
+          ),
+        more,
+        h('span', { key: 'words', role: 'status' }, withCode(step.words)),
       ),
-      more,
-      h('span', { role: 'status' }, withCode(step.words)),
-    );
+      step.command && copyable(step.command),
+    ];
   }
 
-  /** @param {() => Step} nextStep */
-  roundView(nextStep) {
+  roundView() {
     const { id, rounds } = this.script;
     const { round, prediction, results } = this.progress;
     const { question: text, choices } = rounds[round];
@@ -102,7 +254,7 @@ export class Guide {
           withCode(text),
           prediction !== null && [` ${t('Your prediction:')} `, h('b', null, withCode(choices[prediction].text))],
         ),
-        this.stepView(nextStep()),
+        this.stepView(this.taken ?? this.nextStep()),
       ];
     }
     const choose = (/** @type {number | null} */ index) => this.save({ prediction: index });
@@ -120,55 +272,62 @@ export class Guide {
     return [
       asked,
       this.stepView(
-        { words: t('In your run, {}', results[round]), button: isLast ? t('Finish') : t('Next round'), act },
+        {
+          words: t('In your run, {}', results[round]),
+          button: isLast ? t('Finish') : t('Next round'),
+          act,
+          isInstant: true,
+        },
         h('button', { class: 'plain', onclick: repeat }, t('Repeat the round')),
       ),
     ];
   }
 
-  /** @param {() => Step} nextStep is called only while the steps of a round run */
-  runningView(nextStep) {
+  runningView() {
     const { rounds } = this.script;
     const { round } = this.progress;
     const leave = () => {
       this.save({ isRunning: false });
-      this.onLeave();
+      this.host.onLeave();
     };
-    return h(
-      'section',
-      { class: 'experiment', 'aria-label': 'Experiment' },
+    return [
       h(
         'h2',
         null,
         t('Round {} of {}: {}', round + 1, rounds.length, rounds[round].title),
         h('button', { class: 'aside', onclick: leave }, t('Leave the experiment')),
       ),
-      this.roundView(nextStep),
-    );
+      this.roundView(),
+    ];
   }
 
-  /**
-   * Before and after the rounds.
-   * @param {unknown} link to the other experiment
-   * @param {Step} [preparation] replaces the button that starts the first round
-   */
-  summaryView(link, preparation) {
+  // Before and after the rounds.
+  /** @param {unknown} link */
+  summaryView(link) {
     const { title, intro, conclusion, rounds } = this.script;
-    const { results } = this.progress;
+    const results = this.progress.results.slice(0, rounds.length);
     /** @type {(result: string, index: number) => unknown} */
     const row = (result, index) => h('li', null, h('b', null, rounds[index].title), ': ', withCode(result));
-    return h(
-      'section',
-      { class: 'experiment', 'aria-label': 'Experiment' },
+    return [
       h('h2', null, title, link),
       results.length > 0 && h('ol', null, results.map(row)),
       this.stepView(
-        preparation ?? {
+        this.obstacle ?? {
           words: results.length === rounds.length ? conclusion : intro,
           button: results.length > 0 ? t('Start over') : t('Start the experiment'),
           act: () => this.begin(),
+          isInstant: true,
         },
       ),
+    ];
+  }
+
+  /** @param {unknown} [link] beside the title, while no round runs */
+  view(link) {
+    return h(
+      'section',
+      { key: 'experiment', class: 'experiment', 'aria-label': t('Experiment') },
+      this.isRunning ? this.runningView() : this.summaryView(link),
     );
   }
 }

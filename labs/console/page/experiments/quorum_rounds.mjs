@@ -3,7 +3,7 @@
 import { get, path, send } from '../api.mjs';
 import { t } from '../labels.mjs';
 import { leaderOf } from '../model/quorum.mjs';
-import { correct, wrong } from './guide.mjs';
+import { correct, unexpected, wrong } from './guide.mjs';
 
 /**
  * @typedef {import('../model/quorum.mjs').Picture} Picture
@@ -17,19 +17,11 @@ import { correct, wrong } from './guide.mjs';
  * @property {string | null} error of the request that creates the topic
  * @property {string} produced
  * @property {boolean} exists
- * @typedef {Notes & { now: Picture, steps: QuorumStep[] }} Scene `steps` are those of this round
- * @typedef {object} Stage
- * @property {(scene: Scene) => string | false} [awaits] what has to happen first, until it has
- * @property {(scene: Scene) => string} words
- * @property {(scene: Scene) => string} button
- * @property {(scene: Scene) => Promise<Partial<Notes> | void>} act
- * @property {string} [during]
+ * @typedef {Notes & { stage: number, now: Picture, steps: QuorumStep[] }} Scene `steps` are those of this round
+ * @typedef {import('./guide.mjs').Stage<Scene>} Stage
+ * @typedef {import('./guide.mjs').Round<Scene> & { focus: (scene: Scene) => QuorumStep | undefined }} Round
+ *   `focus` is the step that explains the result
  */
-
-/** @type {(name: string, node?: number) => Promise<void>} */
-const order = async (name, node) => {
-  await send('POST', `/api/cluster/${name}`, { node });
-};
 
 /** @type {() => Promise<string[]>} */
 const topicNames = async () =>
@@ -49,24 +41,17 @@ const create = async (node, topic, cut) => ({
   ...(await send('POST', '/api/quorum/topics', { node, broker: node, name: topic, cut })),
 });
 
-// A node is ready only when a majority runs, so the restarts go side by side.
-/** @param {Picture} picture */
-export async function restore({ nodes }) {
-  if (nodes.some(({ condition, cut_from: cuts }) => condition === 'paused' || cuts.length > 0)) await order('heal');
-  await Promise.all(nodes.filter(({ condition }) => condition === 'dead').map(({ id }) => order('revive', id)));
-}
-
-/** @type {(picture: Picture) => boolean} */
-export const isDisturbed = ({ nodes }) => nodes.some(({ condition, cut_from: cuts }) => condition || cuts.length > 0);
-
 // Each node follows the leader, and has committed a record of its epoch.
 /** @type {(picture: Picture) => boolean} */
-export function isSettled(picture) {
+function isSettled(picture) {
   const leader = leaderOf(picture);
-  return picture.nodes.every(
-    (node) =>
-      (node === leader || (node.role === 'follower' && node.leader === leader?.id)) &&
-      node.log.some(({ epoch, from }) => epoch === leader?.epoch && from < node.high_watermark),
+  return (
+    picture.nodes.length === picture.voters.length &&
+    picture.nodes.every(
+      (node) =>
+        (node === leader || (node.role === 'follower' && node.leader === leader?.id)) &&
+        node.log.some(({ epoch, from }) => epoch === leader?.epoch && from < node.high_watermark),
+    )
   );
 }
 
@@ -89,21 +74,18 @@ function successorOf({ now, epoch }) {
 const hasTopic = (scene, id) =>
   nodeOf(scene, id).log.some(({ text, state }) => text === `create ${scene.topic}` && state !== 'removed');
 
-/**
- * @typedef {import('./guide.mjs').Round & {
- *   stages: Stage[], awaits: (scene: Scene) => string | false, result: (scene: Scene) => string,
- *   focus: (scene: Scene) => QuorumStep | undefined, asked: (notes: Notes) => number }} Round
- *   `focus` is the step that explains the result, and `asked` the node that describes the quorum
- */
-
-/** @type {(node: number) => string} */
-const killing = (node) => t('Kill node {}', node);
-/** @type {(node: number) => string} */
-const reconnecting = (node) => t('Reconnect node {}', node);
 /** @type {(notes: Notes) => string | null} */
 const failureOf = ({ topic, error }) => error && t('Creating `{}` failed with `{}`.', topic, error);
 const electing = () => t('The voters are electing a leader …');
-const unexpected = () => t('The round took another course than planned.');
+/** @type {(node: number) => string} */
+const waiting = (node) => t('Node {} is waiting for the leader …', node);
+
+// The round needs its first leader during that many stages.
+/** @type {(stages: number) => Round['interruption']} */
+const sameLeaderFor =
+  (stages) =>
+  ({ stage, now, epoch }) =>
+    stage < stages && (leaderOf(now)?.epoch ?? 0) > epoch && t('The voters have elected a leader again.');
 
 /** @type {(scene: Scene) => string} */
 function resultOfKill(scene) {
@@ -117,8 +99,8 @@ function resultOfKill(scene) {
     : `${elected} ${t('Node {} lacked `{}`, but it asked too late to be refused for that.', second, topic)}`;
 }
 
-/** @type {() => Round} */
-const killLeader = () => ({
+/** @type {(canCut: boolean) => Round} */
+const killLeader = (canCut) => ({
   title: t('The leader dies'),
   question: t('One follower has missed a committed record. Then the leader dies. Who becomes the next leader?'),
   choices: [
@@ -134,19 +116,14 @@ const killLeader = () => ({
       t('Two of three voters are a majority, so they can elect a leader.'),
     ),
   ],
-  asked: ({ first }) => first,
   stages: [
     {
       words: ({ leader, second }) =>
         t('Node {} leads, and all logs are equal. Make node {} fall behind.', leader, second),
-      button: ({ second }) => t('Cut off node {}', second),
-      act: ({ second }) => order('cut', second),
+      order: ({ second }) => ({ name: canCut ? 'cut' : 'kill', node: second }),
     },
     {
-      awaits: (scene) =>
-        isDisturbed(scene.now) &&
-        !stepOf(scene, 'ask', scene.second) &&
-        t('Node {} is waiting for the leader …', scene.second),
+      awaits: (scene) => canCut && !stepOf(scene, 'ask', scene.second) && waiting(scene.second),
       words: ({ second }) => t('Node {} has lost the leader. The other two are still a majority.', second),
       button: () => t('Create a topic'),
       act: async ({ leader }) => create(leader, await unusedName('invoices')),
@@ -155,20 +132,21 @@ const killLeader = () => ({
       words: (scene) =>
         failureOf(scene) ??
         t('The topic `{}` is committed. Node {} does not have that record.', scene.topic, scene.second),
-      button: ({ leader }) => killing(leader),
-      act: ({ leader }) => order('kill', leader),
+      order: ({ leader }) => ({ name: 'kill', node: leader }),
     },
     {
-      awaits: (scene) => !stepOf(scene, 'ask', scene.first) && t('Node {} is waiting for the leader …', scene.first),
-      words: () =>
-        t(
-          'Both followers ask for pre-votes ("would you vote for me?"), but they cannot reach each other. One of three is no majority.',
-        ),
-      button: ({ second }) => reconnecting(second),
-      act: ({ second }) => order('heal', second),
+      awaits: (scene) => !stepOf(scene, 'ask', scene.first) && waiting(scene.first),
+      words: ({ first }) =>
+        canCut
+          ? t(
+              'Both followers ask for pre-votes ("would you vote for me?"), but they cannot reach each other. One of three is no majority.',
+            )
+          : t('Node {} asks for pre-votes ("would you vote for me?"), but one of three is no majority.', first),
+      order: ({ second }) => ({ name: canCut ? 'heal' : 'revive', node: second }),
     },
+    { words: electing, until: (scene) => Boolean(successorOf(scene)) && {} },
   ],
-  awaits: (scene) => !successorOf(scene) && electing(),
+  interruption: sameLeaderFor(3),
   focus: (scene) => stepOf(scene, 'refuse', scene.first) ?? stepOf(scene, 'lead'),
   result: resultOfKill,
 });
@@ -204,13 +182,15 @@ const cutLeader = () => ({
       ),
     ),
   ],
-  asked: ({ leader }) => leader,
   stages: [
     {
       words: ({ leader }) => t('Node {} notices a cut after 3 s, so one click does both.', leader),
       button: ({ leader }) => t('Cut off node {}, and create a topic', leader),
       during: t('The client waits for a response. Watch the dashed record.'),
-      act: async ({ leader }) => create(leader, await unusedName('refunds'), true),
+      act: async ({ leader }) => ({
+        ...(await create(leader, await unusedName('refunds'), true)),
+        expected: { [leader]: 'cut' },
+      }),
     },
     {
       awaits: (scene) => Boolean(scene.error) && !successorOf(scene) && electing(),
@@ -218,17 +198,16 @@ const cutLeader = () => ({
         scene.error
           ? `${failureOf(scene)} ${t("Node {} leads now. Compare its log with node {}'s.", `${successorOf(scene)?.id}`, scene.leader)}`
           : unexpected(),
-      button: ({ leader }) => reconnecting(leader),
-      act: ({ leader }) => order('heal', leader),
+      order: ({ leader }) => ({ name: 'heal', node: leader }),
     },
     {
-      awaits: ({ now, leader }) => !isSettled(now) && t('Node {} is waiting for the leader …', leader),
+      awaits: ({ now, leader }) => !isSettled(now) && waiting(leader),
       words: ({ topic }) => t('All logs are equal again. Does `{}` exist?', topic),
       button: () => t('List the topics'),
       act: async ({ topic }) => ({ exists: (await topicNames()).includes(topic) }),
     },
   ],
-  awaits: () => false,
+  interruption: sameLeaderFor(1),
   focus: (scene) => stepOf(scene, 'truncate', scene.leader),
   result: resultOfCut,
 });
@@ -259,7 +238,7 @@ const loseMajority = () => ({
     correct(
       t('You can produce to that topic, but cannot create another.'),
       t(
-        'A broker stores records without a controller, but each change to the metadata needs a majority. A majority of two is two, so two controllers survive no failure.',
+        'A broker stores records without a controller, but each change to the metadata needs a majority. A new idempotent producer can fail, too: if its broker has no unused producer IDs, it needs a controller to get more.',
       ),
     ),
     wrong(
@@ -267,7 +246,6 @@ const loseMajority = () => ({
       t('A broker keeps serving the partitions that it already leads.'),
     ),
   ],
-  asked: ({ leader }) => leader,
   stages: [
     {
       words: ({ leader }) => t('Node {} leads the quorum, and will survive.', leader),
@@ -276,21 +254,18 @@ const loseMajority = () => ({
     },
     {
       words: (scene) => failureOf(scene) ?? t('Node {} has the only replica of `{}`.', scene.leader, scene.topic),
-      button: ({ second }) => killing(second),
-      act: ({ second }) => order('kill', second),
+      order: ({ second }) => ({ name: 'kill', node: second }),
     },
     {
       words: () =>
         t(
           'The high watermark still advances, but each record now needs both remaining voters. A quorum of two controllers is always in this situation.',
         ),
-      button: ({ first }) => killing(first),
-      act: ({ first }) => order('kill', first),
+      order: ({ first }) => ({ name: 'kill', node: first }),
     },
     {
       awaits: (scene) =>
         nodeOf(scene, scene.leader).role === 'leader' &&
-        [scene.first, scene.second].every((id) => nodeOf(scene, id).condition) &&
         t('Node {} still appends, but commits nothing …', scene.leader),
       words: ({ leader }) => t('Node {} has resigned, and nobody can grant it a vote.', leader),
       button: () => t('Produce a record, and create a topic'),
@@ -298,30 +273,39 @@ const loseMajority = () => ({
     },
     {
       words: (scene) => t('Without a majority, {}', resultOfLoss(scene)),
-      button: () => t('Restore all nodes'),
-      act: ({ now }) => restore(now),
+      order: () => ({ name: 'restore' }),
     },
+    { words: electing, until: ({ now }) => isSettled(now) && {} },
   ],
-  awaits: ({ now }) => !isSettled(now) && electing(),
+  interruption: sameLeaderFor(3),
   focus: (scene) => stepOf(scene, 'resign', scene.leader),
   result: resultOfLoss,
 });
 
-// The getters use the reader's language, which the page learns later.
-export const script = {
-  id: 'quorum-experiment',
-  get title() {
-    return t('Experiment: how does the quorum decide?');
-  },
-  get intro() {
-    return t('You kill and cut off controllers in three rounds, and step through each election.');
-  },
-  get conclusion() {
-    return t(
-      'Elections and commits both need a majority, and any two majorities share a voter. Three controllers survive one failure, and five survive two.',
-    );
-  },
-  get rounds() {
-    return [killLeader(), cutLeader(), loseMajority()];
+/** @type {Stage} */
+const opening = {
+  words: electing,
+  until: ({ now }) => {
+    const leader = leaderOf(now);
+    const [first, second] = now.voters.filter((id) => id !== leader?.id);
+    return isSettled(now) && { leader: leader?.id, epoch: leader?.epoch, first, second, from_us: now.time_us };
   },
 };
+
+/**
+ * Only ./lab cluster can cut a network at the moment that the second round needs.
+ * @type {(canCut: boolean) => import('./guide.mjs').Script<Scene>}
+ */
+export const script = (canCut) => ({
+  id: 'quorum-experiment',
+  layout: 'three-nodes',
+  title: t('Experiment: how does the quorum decide?'),
+  intro: canCut
+    ? t('You kill and cut off controllers in three rounds, and step through each election.')
+    : t('You kill and restart controllers from a terminal in two rounds, and step through each election.'),
+  conclusion: t(
+    'Elections and commits both need a majority, and any two majorities share a voter. Three controllers survive one failure, and five survive two.',
+  ),
+  opening,
+  rounds: canCut ? [killLeader(true), cutLeader(), loseMajority()] : [killLeader(false), loseMajority()],
+});

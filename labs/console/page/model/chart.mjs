@@ -1,4 +1,5 @@
 // The arithmetic of a chart. Pure. A value of null is a gap: nothing is drawn across it.
+import { t } from '../labels.mjs';
 import { number } from './text.mjs';
 
 /**
@@ -57,7 +58,7 @@ export function gapsOf(runs, values, now) {
 /** @param {number | null | undefined} value */
 export const amount = (value) =>
   value === null || value === undefined
-    ? 'unknown'
+    ? t('unknown')
     : value >= 100
       ? number(Math.round(value))
       : `${Math.round(value * 10) / 10 || value}`;

@@ -1,5 +1,6 @@
 // What an answer of /api/cluster means, in the words of the page. Pure.
-import { count, number } from './text.mjs';
+import { plural, t } from '../labels.mjs';
+import { number } from './text.mjs';
 
 /**
  * @typedef {object} Broker
@@ -19,7 +20,8 @@ import { count, number } from './text.mjs';
  * @property {object} without_internal the last four again
  *
  * @typedef {Broker & { is: string, word: string }} ClusterNode
- * @typedef {{ id: number, log_end_offset?: number, lag?: number | null, fetched_ms_ago?: number | null, node?: ClusterNode }} Voter
+ * @typedef {{ id: number, log_end_offset?: number, lag?: number | null, fetched_ms_ago?: number | null,
+ *             host?: string, port?: number, node?: ClusterNode }} Voter
  * @typedef {{ leader: number, epoch: number, high_watermark: number, voters: Voter[], observers: Voter[] }} ToldQuorum
  * @typedef {{ leader: number | null, voters: Voter[], sentence: string, next?: string, isBad?: boolean }} Quorum
  * @typedef {{ from: number, to: number, cut: boolean }} Link
@@ -34,6 +36,9 @@ import { count, number } from './text.mjs';
  *             partitions: Counts & { shown: Partition[], without_internal: Counts } }} Cluster
  */
 
+/** @type {(count: number) => string} */
+export const partitionsOf = (count) => plural('{} partition', '{} partitions', count);
+
 const remembered_ms = 30_000; // a new leader is called new so long
 const moving_ms = 2000; // a replica that grew so lately is catching up
 
@@ -42,13 +47,13 @@ const moving_ms = 2000; // a replica that grew so lately is catching up
  * @param {Broker} broker
  */
 function conditionOf({ state, roles, answers, fenced, problem }) {
-  if (state === 'killed') return { is: 'down', word: '✕ dead' };
-  if (state === 'paused') return { is: 'apart', word: '‖ paused' };
-  if (state === 'cut') return { is: 'apart', word: '✕ cut off' };
-  if (!answers && fenced && !state) return { is: 'down', word: '✕ offline' };
-  if (roles === 'controller') return { is: 'up', word: '✓ controller' };
-  if (!answers) return { is: 'apart', word: problem ? '✕ unreachable' : '! no response' };
-  return fenced ? { is: 'apart', word: '! fenced' } : { is: 'up', word: '✓ running' };
+  if (state === 'killed') return { is: 'down', word: `✕ ${t('dead')}` };
+  if (state === 'paused') return { is: 'apart', word: `‖ ${t('paused')}` };
+  if (state === 'cut') return { is: 'apart', word: `✕ ${t('cut off')}` };
+  if (!answers && fenced && !state) return { is: 'down', word: `✕ ${t('offline')}` };
+  if (roles === 'controller') return { is: 'up', word: t('✓ controller') };
+  if (!answers) return { is: 'apart', word: problem ? t('✕ unreachable') : t('! no response') };
+  return fenced ? { is: 'apart', word: t('! fenced') } : { is: 'up', word: t('✓ running') };
 }
 
 /** @type {(cluster: Cluster, hasInternal: boolean) => ClusterNode[]} */
@@ -84,7 +89,7 @@ export function quorumOf(cluster, nodes) {
   const stopped = voters.filter(({ node }) => ['killed', 'paused'].includes(node?.state ?? ''));
   const leader = quorum && !stopped.some(({ id }) => id === quorum.leader) ? quorum.leader : null;
   const known = { leader, voters };
-  if (hidden) return { ...known, sentence: `The console has no access. ${hidden.error}`, next: hidden.next };
+  if (hidden) return { ...known, sentence: t('The console has no access. {}', hidden.error), next: hidden.next };
   const largest = largestGroup(
     cluster,
     voters.filter((voter) => !stopped.includes(voter)),
@@ -94,23 +99,31 @@ export function quorumOf(cluster, nodes) {
       ...known,
       leader: null,
       isBad: true,
-      sentence:
-        `✕ The quorum is lost: it needs ${majority} of ${count(voters.length, 'voter')}, ` + `and has ${largest}.`,
-      next: frozen,
+      sentence: t(
+        '✕ The quorum is lost: it needs {} of {}, and has {}.',
+        majority,
+        plural('{} voter', '{} voters', voters.length),
+        largest,
+      ),
+      next: frozen(),
     };
   }
   if (leader !== null)
     return {
       ...known,
-      sentence: `Node ${leader} leads in epoch ${quorum?.epoch}. It is the controller, and chooses each partition's leader.`,
+      sentence: t(
+        "Node {} leads in epoch {}. It is the controller, and chooses each partition's leader.",
+        leader,
+        `${quorum?.epoch}`,
+      ),
     };
   return {
     ...known,
     isBad: true,
-    next: frozen,
+    next: frozen(),
     sentence: cluster.commands
-      ? '! No leader: the voters are electing one.'
-      : '✕ No leader responds: the voters are electing one, or the quorum is lost.',
+      ? t('! No leader: the voters are electing one.')
+      : t('✕ No leader responds: the voters are electing one, or the quorum is lost.'),
   };
 }
 
@@ -130,7 +143,7 @@ export function losesQuorum(cluster, { node, other }) {
   return 2 * largestGroup(cluster, running) > voters.length && 2 * after <= voters.length;
 }
 
-const frozen = 'Without an active controller, leaders and in-sync replicas cannot change.';
+const frozen = () => t('Without an active controller, leaders and in-sync replicas cannot change.');
 
 /**
  * How many running voters the best-connected one reaches, with itself.
@@ -151,21 +164,24 @@ const isCut = ({ links }, a, b) =>
 // Without a leader, an internal partition stops its groups, so that is always said.
 /** @type {(cluster: Cluster, nodes: ClusterNode[], hasInternal: boolean) => { text: string, isBad?: boolean }} */
 export function healthOf({ cluster_id: id, partitions }, nodes, hasInternal) {
-  if (!id) return { isBad: true, text: '✕ No broker responds' };
+  if (!id) return { isBad: true, text: t('✕ No broker responds') };
   const { count: all, under_replicated: under, offline } = hasInternal ? partitions : partitions.without_internal;
   const hidden = partitions.offline - offline;
   const troubles = [
-    under > 0 && `${number(under)} of ${count(all, 'partition')} under-replicated`,
-    offline > 0 && `${number(offline)} without a leader`,
-    hidden > 0 && `${count(hidden, 'internal partition')} without a leader`,
+    under > 0 && t('{} of {} under-replicated', number(under), partitionsOf(all)),
+    offline > 0 && t('{} without a leader', number(offline)),
+    hidden > 0 && t('{} without a leader', plural('{} internal partition', '{} internal partitions', hidden)),
   ].filter(Boolean);
   if (troubles.length > 0) return { isBad: true, text: `! ${troubles.join(', ')}` };
-  if (all === 0) return { text: 'no partitions yet' };
+  if (all === 0) return { text: t('no partitions yet') };
   // The ISR shrinks only some time after a failure.
   const apart = nodes.filter((node) => node.is !== 'up' && node.partitions > 0).map((node) => node.id);
-  if (apart.length === 0) return { text: `✓ ${count(all, 'partition')}, all in sync` };
-  const named = apart.length === 1 ? `node ${apart[0]} is` : `nodes ${apart.join(', ')} are`;
-  return { isBad: true, text: `! ${count(all, 'partition')}; ${named} out of reach, but still in the ISR` };
+  if (apart.length === 0) return { text: t('✓ {}, all in sync', partitionsOf(all)) };
+  const named =
+    apart.length === 1
+      ? t('node {} is out of reach, but still in the ISR', apart[0])
+      : t('nodes {} are out of reach, but still in the ISR', apart.join(', '));
+  return { isBad: true, text: `! ${partitionsOf(all)}; ${named}` };
 }
 
 // What changed in the shown partitions from one answer to the next.
@@ -229,29 +245,34 @@ export function replicaOf(partition, replica, node, changes) {
   const { in_sync: isInSync, eligible, deposed, end, lag } = replica;
   const leads = partition.leader === node.id;
   if (!node.answers) {
-    const listed = leads ? 'still the leader' : isInSync ? 'still in the ISR' : eligible && 'eligible';
+    const listed = leads ? t('still the leader') : isInSync ? t('still in the ISR') : eligible && t('eligible');
     return {
       kind: 'silent',
       role: node.word,
-      detail: [listed, end !== null && `last seen at ${number(end)}`].filter(Boolean).join(' · '),
+      detail: [listed, end !== null && t('last seen at {}', number(end))].filter(Boolean).join(' · '),
     };
   }
   if (replica.adding && !isInSync) {
     const all = (end ?? 0) + (lag ?? 0);
     return {
       kind: 'joins',
-      role: '→ moves here',
-      detail: all > 0 ? `${Math.floor((100 * (end ?? 0)) / all)} % copied` : 'starting to copy',
+      role: t('→ moves here'),
+      detail: all > 0 ? t('{} % copied', Math.floor((100 * (end ?? 0)) / all)) : t('starting to copy'),
     };
   }
-  const ends = replica.removing ? 'leaves after the move' : end === null ? 'log end unknown' : `ends at ${number(end)}`;
-  if (leads) return { kind: 'leads', role: changes.hasNewLeader(partition) ? 'new leader' : 'leader', detail: ends };
-  if (deposed) return { kind: 'behind', role: '! thinks it leads', detail: ends };
-  const detail = lag ? `${number(lag)} behind` : ends;
-  if (isInSync && node.state === 'cut') return { kind: 'silent', role: '! still in the ISR', detail };
-  if (isInSync) return { kind: 'follows', role: 'in sync', detail };
-  const role = changes.isGrowing(partition, node.id) ? '! catching up' : '! out of sync';
-  return { kind: 'behind', role, detail: eligible ? `eligible · ${detail}` : detail };
+  const ends = replica.removing
+    ? t('leaves after the move')
+    : end === null
+      ? t('log end unknown')
+      : t('ends at {}', number(end));
+  if (leads)
+    return { kind: 'leads', role: changes.hasNewLeader(partition) ? t('new leader') : t('leader'), detail: ends };
+  if (deposed) return { kind: 'behind', role: t('! thinks it leads'), detail: ends };
+  const detail = lag ? t('{} behind', number(lag)) : ends;
+  if (isInSync && node.state === 'cut') return { kind: 'silent', role: `! ${t('still in the ISR')}`, detail };
+  if (isInSync) return { kind: 'follows', role: t('in sync'), detail };
+  const role = changes.isGrowing(partition, node.id) ? t('! catching up') : t('! out of sync');
+  return { kind: 'behind', role, detail: eligible ? `${t('eligible')} · ${detail}` : detail };
 }
 
 /**
@@ -260,14 +281,14 @@ export function replicaOf(partition, replica, node, changes) {
  */
 export function problemsOf({ leader, replicas, min_in_sync: least, high_watermark: committed }) {
   const inSync = replicas.filter((replica) => replica.in_sync).length;
-  if (leader < 0) return ['✕ no leader'];
+  if (leader < 0) return [t('✕ no leader')];
   const end = replicas.find(({ node }) => node === leader)?.end ?? 0;
   const isShort = inSync < Math.min(least ?? 0, replicas.length);
   const due = replicas.filter((replica) => replica.in_sync || !replica.adding).length;
   return [
-    inSync < due && `! ${inSync} of ${due} in sync`,
-    isShort && '✕ acks=all is refused',
-    isShort && committed !== null && end > committed && `! ${number(end - committed)} not committed`,
+    inSync < due && t('! {} of {} in sync', inSync, due),
+    isShort && t('✕ acks=all is refused'),
+    isShort && committed !== null && end > committed && t('! {} not committed', number(end - committed)),
   ].filter(Boolean);
 }
 
@@ -284,6 +305,6 @@ export function moveOf({ replicas }) {
       .join(', ');
   if (!nodes('adding')) return '';
   return nodes('removing')
-    ? `moves from node ${nodes('removing')} to ${nodes('adding')}`
-    : `gets a replica on node ${nodes('adding')}`;
+    ? t('moves from node {} to {}', nodes('removing'), nodes('adding'))
+    : t('gets a replica on node {}', nodes('adding'));
 }

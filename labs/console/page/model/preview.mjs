@@ -1,8 +1,10 @@
 // Keys and values as the console sends them: null, { text } or { base64 }, with the whole size, and
 // `cut` when it is only the beginning. null and empty are different things: a consumer can tell.
+import { t } from '../labels.mjs';
+
 const bytes_per_line = 16;
 
-export const views = [['text', 'Text'], ['json', 'JSON'], ['hex', 'Hex'], ['integer', 'Integer']];
+export const views = () => [['text', t('Text')], ['json', 'JSON'], ['hex', 'Hex'], ['integer', t('Integer')]];
 
 function bytesOf(preview) {
   if (preview === null) return new Uint8Array();
@@ -41,7 +43,7 @@ export function hex(bytes) {
 // Kafka's serializers write integers of 2, 4 and 8 bytes, the highest byte first.
 function integer(bytes) {
   if (![1, 2, 4, 8].includes(bytes.length)) return null;
-  const value = bytes.reduce((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
+  const value = bytes.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
   return BigInt.asIntN(bytes.length * 8, value).toString();
 }
 
@@ -76,7 +78,7 @@ export const inView = (preview, view) => (view === 'text' || view === 'json') &&
 export function shown(preview, view, isWhole = false) {
   if (preview === null) return { text: 'null', kind: 'null' };
   const bytes = bytesOf(preview);
-  if (bytes.length === 0) return { text: 'empty', kind: 'empty' };
+  if (bytes.length === 0) return { text: t('empty'), kind: 'empty' };
   if (view === 'integer' && integer(bytes) !== null) return { text: integer(bytes), kind: 'integer' };
   if (view === 'json' && preview.text !== undefined) {
     const text = json(preview.text, isWhole);
@@ -87,8 +89,8 @@ export function shown(preview, view, isWhole = false) {
 }
 
 export function sizeText(size) {
-  const units = ['bytes', 'KB', 'MB', 'GB', 'TB'];
+  const units = [t('bytes'), t('KB'), t('MB'), t('GB'), t('TB')];
   let unit = 0;
   for (; size >= 1000 && unit < units.length - 1; ++unit) size /= 1000;
-  return `${unit === 0 || size >= 100 ? Math.round(size) : size.toFixed(1)} ${size === 1 && unit === 0 ? 'byte' : units[unit]}`;
+  return `${unit === 0 || size >= 100 ? Math.round(size) : size.toFixed(1)} ${size === 1 && unit === 0 ? t('byte') : units[unit]}`;
 }

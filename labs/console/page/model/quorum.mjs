@@ -1,8 +1,11 @@
 // A picture of the quorum (notes/manual/http_api.md), and what the page says about its nodes. Pure.
-import { count, span } from './text.mjs';
+import { plural, t, translated } from '../labels.mjs';
+import { span } from './text.mjs';
 
 /**
- * @typedef {{ from: number, to: number, epoch: number | null, kind: string, text: string, state: string }} Span
+ * @typedef {import('../labels.mjs').Phrase} Phrase
+ * @typedef {{ from: number, to: number, epoch: number | null, kind: string, text: string, text_phrase?: Phrase,
+ *             state: string }} Span
  * @typedef {object} Member
  * @property {number} id
  * @property {string} role empty if it is unknown
@@ -18,8 +21,8 @@ import { count, span } from './text.mjs';
  * @property {Span[]} log
  * @typedef {{ time_us: number, voters: number[], high_watermark: number, nodes: Member[] }} Picture
  * @typedef {{ time_us: number, kind: string, node: number, candidate: number, text: string, why: string,
- *             picture: Picture }} Step
- * @typedef {{ now: Picture | null, steps: Step[] }} Timeline
+ *             text_phrase?: Phrase, why_phrase?: Phrase, picture: Picture }} Step
+ * @typedef {{ now: Picture | null, steps: Step[], clock_us?: number }} Timeline
  */
 
 const silent_us = 5_000_000; // a node that takes part records something every 3 s at least
@@ -73,7 +76,8 @@ export function withNodes(picture, ids) {
 }
 
 /** @type {(ids: number[]) => string} */
-export const listed = (ids) => (ids.length > 1 ? `${ids.slice(0, -1).join(', ')} and ${ids.at(-1)}` : `${ids[0]}`);
+export const listed = (ids) =>
+  ids.length > 1 ? t('{} and {}', ids.slice(0, -1).join(', '), `${ids.at(-1)}`) : `${ids[0]}`;
 
 /** @type {(picture: Picture) => number} */
 export const majorityOf = ({ voters }) => Math.floor(voters.length / 2) + 1;
@@ -81,52 +85,85 @@ export const majorityOf = ({ voters }) => Math.floor(voters.length / 2) + 1;
 // Of a node that this console has not killed itself, it sees only that the recording has stopped.
 /** @type {(node: Member, picture: Picture) => boolean} */
 export const isGone = ({ condition, recorded_us: recorded }, { time_us: now }) =>
-  condition ? condition === 'dead' : recorded !== null && now - recorded > silent_us;
+  condition ? ['dead', 'offline'].includes(condition) : recorded !== null && now - recorded > silent_us;
 
 /** @type {(node: Member, picture: Picture) => string} */
 export const roleOf = ({ id, role }, { voters }) =>
   voters.length === 0 ? role || 'node' : voters.includes(id) ? role || 'voter' : 'observer';
 
+// A role, a condition or a kind of record, in the reader's language.
+/** @type {(word: string) => string} */
+export const termOf = (word) =>
+  ({
+    epoch: t('epoch'),
+    leader: t('leader'),
+    follower: t('follower'),
+    prospective: t('prospective'),
+    candidate: t('candidate'),
+    unattached: t('unattached'),
+    resigned: t('resigned'),
+    observer: t('observer'),
+    voter: t('voter'),
+    node: t('node'),
+    dead: t('dead'),
+    paused: t('paused'),
+    offline: t('offline'),
+    'cut off': t('cut off'),
+    routine: t('routine'),
+    fence: t('fence'),
+    committed: t('committed'),
+    uncommitted: t('not committed'),
+    removed: t('removed'),
+  })[word] ?? word;
+
 /** @type {(node: Member, picture: Picture) => string} */
 export function titleOf(node, picture) {
   const { role, epoch } = node;
-  return `${isGone(node, picture) && role ? 'was ' : ''}${roleOf(node, picture)}${epoch === null ? '' : ` · epoch ${epoch}`}`;
+  const word = termOf(roleOf(node, picture));
+  const title = isGone(node, picture) && role ? t('was {}', word) : word;
+  return epoch === null ? title : `${title} · ${t('epoch {}', epoch)}`;
 }
 
 // What keeps the node from taking part.
 /** @type {(node: Member, picture: Picture) => string} */
 export function troubleOf({ condition, cut_from: cuts, recorded_us: recorded }, { nodes, time_us: now }) {
-  if (condition) return `${condition === 'paused' ? '‖' : '✕'} ${condition}`;
+  if (condition) return `${condition === 'paused' ? '‖' : '✕'} ${termOf(condition)}`;
   const isAlone = (/** @type {Member} */ node) => node.cut_from.length === nodes.length - 1;
-  if (cuts.length > 0 && cuts.length === nodes.length - 1) return '✕ cut off';
+  if (cuts.length > 0 && cuts.length === nodes.length - 1) return `✕ ${t('cut off')}`;
   const links = cuts.filter((id) => !nodes.some((node) => node.id === id && isAlone(node)));
-  if (links.length > 0) return `✕ cut from ${listed(links)}`;
-  return recorded !== null && now - recorded > silent_us ? `? unknown for ${span(now - recorded)}` : '';
+  if (links.length > 0) return `✕ ${t('cut from {}', listed(links))}`;
+  return recorded !== null && now - recorded > silent_us ? `? ${t('unknown for {}', span(now - recorded))}` : '';
 }
 
 /** @type {(node: Member, picture: Picture) => string} */
 export function voteOf({ id, role, vote, granted, leader, recorded_us: recorded }, { voters }) {
   if (recorded === null) return '';
-  if (!voters.includes(id)) return leader < 0 ? 'knows no leader' : `follows node ${leader}`;
-  const kind = role === 'prospective' ? 'pre-vote' : 'vote';
-  if (granted.length > 0) return granted.length > 1 ? `${kind}s from ${listed(granted)}` : `own ${kind} only`;
-  return vote < 0 ? 'has not voted' : `voted for node ${vote}`;
+  if (!voters.includes(id)) return leader < 0 ? t('knows no leader') : t('follows node {}', leader);
+  const isAsking = role === 'prospective';
+  if (granted.length > 1)
+    return isAsking ? t('pre-votes from {}', listed(granted)) : t('votes from {}', listed(granted));
+  if (granted.length > 0) return isAsking ? t('own pre-vote only') : t('own vote only');
+  return vote < 0 ? t('has not voted') : t('voted for node {}', vote);
 }
 
 /** @type {(part: Span) => string} */
-export function wordsOf({ from, to, kind, text }) {
-  if (text) return text;
-  return kind === 'routine' ? `${to - from} routine` : count(to - from, kind === 'no-ops' ? 'no-op' : 'record');
+export function wordsOf({ from, to, kind, text, text_phrase: phrase }) {
+  if (text) return translated(phrase ?? text);
+  if (kind === 'routine') return t('{} routine', to - from);
+  return kind === 'no-ops' ? plural('{} no-op', '{} no-ops', to - from) : plural('{} record', '{} records', to - from);
 }
 
 /**
  * The running leader of the newest epoch.
  * @type {(picture: Picture) => Member | undefined}
  */
-export const leaderOf = ({ nodes }) =>
-  nodes.find(
-    ({ role, condition, epoch }) =>
-      role === 'leader' && !condition && nodes.every((other) => (other.epoch ?? 0) <= (epoch ?? 0)),
+export const leaderOf = (picture) =>
+  picture.nodes.find(
+    (node) =>
+      node.role === 'leader' &&
+      !node.condition &&
+      !isGone(node, picture) &&
+      picture.nodes.every((other) => (other.epoch ?? 0) <= (node.epoch ?? 0)),
   );
 
 /**

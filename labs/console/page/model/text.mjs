@@ -1,4 +1,5 @@
 // How numbers, times and offsets are written, everywhere on the page.
+import { t } from '../labels.mjs';
 
 export const number = (value) =>
   (value < 1000 ? `${value}` : `${value}`.replace(/\B(?=(\d{3})+$)/g, ','));
@@ -10,11 +11,11 @@ export const offsets = (from, to) => (to - from > 1 ? `${from}–${to - 1}` : `$
 
 export function span(us) {
   const ms = us / 1000;
-  if (ms < 10) return `${ms.toFixed(1)} ms`;
-  if (ms < 1000) return `${Math.round(ms)} ms`;
-  if (ms < 60_000) return `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`;
-  if (ms < 3_600_000) return `${Math.floor(ms / 60_000)} min ${Math.floor(ms / 1000) % 60} s`;
-  return `${Math.floor(ms / 3_600_000)} h ${Math.floor(ms / 60_000) % 60} min`;
+  if (ms < 10) return t('{} ms', ms.toFixed(1));
+  if (ms < 1000) return t('{} ms', Math.round(ms));
+  if (ms < 60_000) return t('{} s', (ms / 1000).toFixed(ms < 10_000 ? 2 : 1));
+  if (ms < 3_600_000) return t('{} min {} s', Math.floor(ms / 60_000), Math.floor(ms / 1000) % 60);
+  return t('{} h {} min', Math.floor(ms / 3_600_000), Math.floor(ms / 60_000) % 60);
 }
 
 const two = (value) => String(value).padStart(2, '0');

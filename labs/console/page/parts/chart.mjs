@@ -1,8 +1,9 @@
 // Chart: the last minutes of a topic, a group or the cluster (labs/console/cluster/charts.h). Its numbers are
 // also there as text: the latest and the highest above the drawing, all of them in a table.
 import { get, path } from '../api.mjs';
+import { plural, t } from '../labels.mjs';
 import { amount, ceilingOf, gapsOf, stepsOf } from '../model/chart.mjs';
-import { clock, count, number } from '../model/text.mjs';
+import { clock, number } from '../model/text.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
 
@@ -20,41 +21,40 @@ const foot = 18;
 const minute_ms = 60_000;
 
 // lines: [field, name, class]. The second line is dashed, so color is not needed to tell them apart.
-export const clusterChart = {
+export const clusterChart = () => ({
   address: '/api/charts/cluster',
-  title: 'Under-replicated partitions',
+  title: t('Under-replicated partitions'),
   lines: [
-    ['under_replicated', 'under-replicated', 'by-ink'],
-    ['offline', 'without a leader', 'by-3'],
+    ['under_replicated', t('under-replicated'), 'by-ink'],
+    ['offline', t('without a leader'), 'by-3'],
   ],
-  counts:
-    'Partitions with a replica out of sync or without a leader, without internal topics. ' +
-    'These numbers come from the controller, so they do not change while the quorum has no leader.',
-};
+  counts: t(
+    'Partitions with a replica out of sync or without a leader, without internal topics. These numbers come from the controller, so they do not change while the quorum has no leader.',
+  ),
+});
 
 /** @param {string} name */
-export const topicChart = (name) => ({
+export const topicChart = (name) => () => ({
   address: path('api', 'charts', 'topics', name),
-  title: 'Records a second',
+  title: t('Records a second'),
   isRate: true,
   lines: [
-    ['in', 'written', 'by-ink'],
-    ['out', 'committed by groups', 'by-3'],
+    ['in', t('written'), 'by-ink'],
+    ['out', t('committed by groups'), 'by-3'],
   ],
-  counts:
-    'In is the growth of the high watermarks, with transaction markers and aborted records. ' +
-    'Out is the growth of the offsets that groups commit, so two groups count a record twice. ' +
-    "A reset to a later offset counts too. A group's first commit does not count, nor does a consumer that never commits.",
+  counts: t(
+    "In is the growth of the high watermarks, with transaction markers and aborted records. Out is the growth of the offsets that groups commit, so two groups count a record twice. A reset to a later offset counts too. A group's first commit does not count, nor does a consumer that never commits.",
+  ),
 });
 
 /** @param {string} id */
-export const groupChart = (id) => ({
+export const groupChart = (id) => () => ({
   address: path('api', 'charts', 'groups', id),
-  title: 'Lag',
-  lines: [['lag', 'offsets behind', 'by-ink']],
-  counts:
-    'The high watermark minus the committed offset, summed over the partitions with a commit. ' +
-    'For a share group, the lag that the broker reports.',
+  title: t('Lag'),
+  lines: [['lag', t('offsets behind'), 'by-ink']],
+  counts: t(
+    'The high watermark minus the committed offset, summed over the partitions with a commit. For a share group, the lag that the broker reports.',
+  ),
 });
 
 /** @param {number} ms */
@@ -68,13 +68,17 @@ export class Chart {
 
   /**
    * @param {App} app
-   * @param {Plan} plan
+   * @param {() => Plan} planOf in the reader's language
    */
-  constructor(app, plan) {
+  constructor(app, planOf) {
     this.app = app;
-    this.plan = plan;
+    this.planOf = planOf;
     this.refresh = new Refresh(app, () => this.load(), every_ms);
     this.refresh.now();
+  }
+
+  get plan() {
+    return this.planOf();
   }
 
   close() {
@@ -133,8 +137,8 @@ export class Chart {
       h('i', { class: place > 0 ? 'second' : '' }),
       `${name}: `,
       h('b', null, amount(values.at(-1))),
-      ' now',
-      known.length > 0 && `, at most ${amount(Math.max(...known))}`,
+      ` ${t('now')}`,
+      known.length > 0 && `, ${t('at most {}', amount(Math.max(...known)))}`,
     );
   }
 
@@ -154,7 +158,7 @@ export class Chart {
     const y = (value) => top + (1 - value / ceiling) * tall;
     const runs = lines.map(([field]) => stepsOf(data, series[field], isRate));
     const gaps = gapsOf(runs[0], series[lines[0][0]], now);
-    const label = `${title} in the last ${minutes} minutes, with ${count(gaps.length, 'gap')}`;
+    const label = t('{} in the last {} minutes, with {}', title, minutes, plural('{} gap', '{} gaps', gaps.length));
     return h(
       'svg',
       { width, height: top + tall + foot, role: 'img', 'aria-label': label },
@@ -163,7 +167,7 @@ export class Chart {
           'g',
           null,
           h('rect', { class: 'gap', x: x(from), y: top, width: Math.max(x(to) - x(from), 0), height: tall }),
-          x(to) - x(from) > 48 && note((x(from) + x(to)) / 2, 'no data'),
+          x(to) - x(from) > 48 && note((x(from) + x(to)) / 2, t('no data')),
         ),
       ),
       [0, ceiling].map((value) => [
@@ -179,7 +183,7 @@ export class Chart {
             y: top + tall + 14,
             'text-anchor': ago === 0 ? 'end' : ago === minutes ? 'start' : 'middle',
           },
-          ago === 0 ? 'now' : `${ago} min ago`,
+          ago === 0 ? t('now') : t('{} min ago', ago),
         ),
       ),
       lines.map(([field, , hue], place) =>
@@ -198,7 +202,7 @@ export class Chart {
       runs.flat().length === 0 &&
         note(
           (left + width) / 2,
-          data.omitted ? 'No chart: the console keeps 1,000 topics and 1,000 groups' : 'No samples yet',
+          data.omitted ? t('No chart: the console keeps 1,000 topics and 1,000 groups') : t('No samples yet'),
         ),
     );
   }
@@ -214,18 +218,18 @@ export class Chart {
     return h(
       'details',
       { ontoggle: toggle },
-      h('summary', null, 'What this counts, and its numbers'),
+      h('summary', null, t('What this counts, and its numbers')),
       this.isOpen && [
         h(
           'p',
           null,
           counts,
-          every && ` The console takes a sample every ${number(every / 1000)} s.`,
-          ' A gap means that the data of a broker was missing.',
+          every && ` ${t('The console takes a sample every {} s.', number(every / 1000))}`,
+          ` ${t('A gap means that the data of a broker was missing.')}`,
         ),
         h(
           'div',
-          { class: 'readings', tabindex: 0, role: 'group', 'aria-label': 'Readings' },
+          { class: 'readings', tabindex: 0, role: 'group', 'aria-label': t('Readings') },
           h(
             'table',
             null,
@@ -235,7 +239,7 @@ export class Chart {
               h(
                 'tr',
                 null,
-                h('th', { scope: 'col' }, 'Time'),
+                h('th', { scope: 'col' }, t('Time')),
                 lines.map(([, name]) => h('th', { scope: 'col', class: 'n' }, name)),
               ),
             ),

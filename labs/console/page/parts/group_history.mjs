@@ -1,8 +1,9 @@
 // What the live recording has about a group: who read each partition, and what happened to the members.
 // Here the two protocols differ: one stops everybody, the other only the partitions that move.
 import { Follower } from '../follower.mjs';
+import { plural, t } from '../labels.mjs';
 import { axisOf, Run } from '../model/run.mjs';
-import { clock, count, cut, span } from '../model/text.mjs';
+import { clock, cut, span } from '../model/text.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
 import { hue } from './who.mjs';
 
@@ -37,11 +38,11 @@ export class GroupHistory {
     this.spans = [...places.values()].flat().sort((a, b) => a.from - b.from);
     for (const { member } of this.spans) this.readerOf(member);  // letters in the order of coming
     return [
-      h('h2', null, 'Who read what', h('small', null, lastStop(places))),
+      h('h2', null, t('Who read what'), h('small', null, lastStop(places))),
       h('div', { drawn: measured('readers') }, sizeOf('readers').width > left &&
         this.drawing(rows.slice(0, rows_max), sizeOf('readers').width)),
       rows.length > rows_max &&
-        h('p', { class: 'soft' }, `and ${count(rows.length - rows_max, 'more partition')}`),
+        h('p', { class: 'soft' }, plural('and {} more partition', 'and {} more partitions', rows.length - rows_max)),
       this.newsTable(),
     ];
   }
@@ -59,7 +60,7 @@ export class GroupHistory {
     const place = axisOf(edges, this.spans[0].from, this.now, 0);
     const x = (time) => left + place(time) * (width - left - 10);
     const bottom = head + rows.length * row_height;
-    return h('svg', { width, height: bottom + foot, role: 'img', 'aria-label': 'Who read each partition' },
+    return h('svg', { width, height: bottom + foot, role: 'img', 'aria-label': t('Who read each partition') },
       this.rebalances(x, bottom),
       rows.map(([place, spans], row) => {
         const y = head + row * row_height;
@@ -72,7 +73,7 @@ export class GroupHistory {
   reading(place, { from, to, member }, x, y) {
     const actor = this.readerOf(member);
     const width = Math.max(x(Math.min(to, this.now)) - x(from), 1);
-    return h('g', { class: hue(actor) }, h('title', null, `${actor.name} read ${place}`),
+    return h('g', { class: hue(actor) }, h('title', null, t('{} read {}', actor.name, place)),
       h('rect', { class: 'read', x: x(from), y: y + 1, width, height: row_height - 3, rx: 2 }),
       width > 14 && h('text', { class: 'strong', x: x(from) + 5, y: y + 12 }, actor.short));
   }
@@ -85,7 +86,7 @@ export class GroupHistory {
       const hasRoom = at >= edge && at < sizeOf('readers').width - 70;
       if (hasRoom) edge = at + 84;
       return h('g', null, h('path', { class: 'hair', d: `M${at} ${head - 4}V${bottom + 4}` }),
-        hasRoom && [h('text', { class: 'ink2', x: at, y: 11 }, step.word),
+        hasRoom && [h('text', { class: 'ink2', x: at, y: 11, lang: 'en' }, step.word),
                     h('text', { class: 'ink3', x: at, y: bottom + 15 }, this.run.when(step.time))]);
     });
   }
@@ -93,8 +94,8 @@ export class GroupHistory {
   newsTable() {
     const marks = this.news.slice(-news_max).reverse();
     return h('table', { class: 'plain-table' }, h('tbody', null, marks.map((mark) =>
-      h('tr', { key: mark.time },
-        h('td', null, h('a', { href: `/#t${mark.time}`, title: 'Show this moment' },
+      h('tr', { key: mark.time, lang: 'en' },
+        h('td', null, h('a', { href: `/#t${mark.time}`, title: t('Show this moment') },
                         clock(mark.time / 1000))),
         h('td', null, mark.word ? h('b', null, mark.word) : mark.text),
         h('td', { class: 'soft' }, mark.word ? mark.more : '')))));
@@ -109,6 +110,6 @@ function lastStop(places) {
   if (!last) return '';
   const together = gaps.filter(({ to }) => to > last.from);
   const longest = Math.max(...together.map(({ from, to }) => to - from));
-  return `the last rebalance stopped ${together.length} of ${count(places.size, 'partition')}, ` +
-    `for up to ${span(longest)}`;
+  return t('the last rebalance stopped {} of {}, for up to {}', together.length,
+           plural('{} partition', '{} partitions', places.size), span(longest));
 }

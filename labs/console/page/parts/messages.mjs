@@ -1,7 +1,8 @@
 // The messages of a page as a table. A click on an offset shows all of one message.
 import { path } from '../api.mjs';
+import { plural, t } from '../labels.mjs';
 import { inView, isBinary, shortHex, shown, sizeOfPreview, sizeText } from '../model/preview.mjs';
-import { clock, count, day } from '../model/text.mjs';
+import { clock, day } from '../model/text.mjs';
 import { h } from '../view.mjs';
 
 const download_above = 1_000_000;  // bytes: such a value is not drawn
@@ -18,11 +19,11 @@ function cell(preview, view, isWhole) {
           preview?.cut && !isWhole && h('span', { class: 'soft' }, ` … ${sizeText(preview.size)}`)];
 }
 
-const binaryTag = (preview) => h('span', { class: 'tag' }, `binary · ${sizeText(sizeOfPreview(preview))}`);
+const binaryTag = (preview) => h('span', { class: 'tag' }, `${t('binary')} · ${sizeText(sizeOfPreview(preview))}`);
 
 // On one line, since a dump does not fit into a column.
 const bytesCell = (preview) =>
-  [isBinary(preview) && h('span', { class: 'tag' }, 'binary'), ' ',
+  [isBinary(preview) && h('span', { class: 'tag' }, t('binary')), ' ',
    h('span', { class: 'bytes' }, shortHex(preview, short_bytes))];
 
 const keyCell = (preview, format) =>
@@ -32,8 +33,8 @@ export function messages(place) {
   const { open, reader: { records, topic } } = place;
   const hasKeys = records.some((record) => record.key !== null);
   const hasSeveral = topic.partitions.length > 1 && place.partition === undefined;
-  const columns = [...(hasSeveral ? [['Partition', 'n']] : []), ['Offset', 'n'], ['Time', ''],
-                   ...(hasKeys ? [['Key', 'key']] : []), ['Value', 'wide'], ['Written by', '']];
+  const columns = [...(hasSeveral ? [[t('Partition'), 'n']] : []), [t('Offset'), 'n'], [t('Time'), ''],
+                   ...(hasKeys ? [[t('Key'), 'key']] : []), [t('Value'), 'wide'], [t('Written by'), '']];
   return h('table', { class: 'messages' },
     h('thead', null, h('tr', null, columns.map(([name, kind]) =>
       h('th', { class: kind, scope: 'col' }, name)))),
@@ -48,17 +49,17 @@ function row(place, record, { hasKeys, hasSeveral, isOpen }) {
   const { chosen, format } = place;
   const { partition, offset, timestamp_ms: time } = record;
   const isChosen = chosen === offset && place.partition === partition;
-  const classes = `${isChosen ? 'chosen' : ''} ${record.aborted ? 'aborted' : ''}`;
+  const classes = `${isChosen ? 'chosen' : ''} ${record.aborted ? t('aborted') : ''}`;
   return h('tr', { key: idOf(record), class: classes },
     hasSeveral && h('td', { class: 'n' }, partition),
     h('td', { class: 'n' }, h('button', { class: 'link', 'aria-expanded': `${isOpen}`,
-                                          title: 'Show all of this message',
+                                          title: t('Show all of this message'),
                                           onclick: () => place.toggle(idOf(record)) }, offset)),
     h('td', { class: 'soft', title: day(time) }, clock(time)),
     hasKeys && h('td', { class: 'key' }, keyCell(inView(record.key, format), format)),
     h('td', { class: 'wide' }, value(inView(record.value, format), format), tags(place, record)),
     h('td', null, h('a', { href: `/#w=${encodeURIComponent(place.name)}/${idOf(record)}`,
-                           title: 'The request that wrote this record' }, 'Produce')));
+                           title: t('The request that wrote this record') }, 'Produce')));
 }
 
 function value(preview, format) {
@@ -75,12 +76,12 @@ function tags({ reader: { topic }, format }, record) {
   const held = topic.partitions.find((each) => each.index === partition)?.stable ?? Infinity;
   return [
     preview?.cut && !isBinary(preview) && h('span', { class: 'soft' }, `… ${sizeText(preview.size)} `),
-    headers.length > 0 && h('span', { class: 'soft' }, ` +${count(headers.length + (record.headers_omitted ?? 0), 'header')}`),
-    record.value?.schema && h('span', { class: 'tag' }, `schema ${record.value.schema.id}`),
-    aborted && h('span', { class: 'tag bad' }, 'aborted'),
+    headers.length > 0 && h('span', { class: 'soft' }, ` +${plural('{} header', '{} headers', headers.length + (record.headers_omitted ?? 0))}`),
+    record.value?.schema && h('span', { class: 'tag' }, t('schema {}', record.value.schema.id)),
+    aborted && h('span', { class: 'tag bad' }, t('aborted')),
     transactional && offset >= held &&
-      h('span', { class: 'tag', title: 'read_committed consumers do not get this record yet' },
-        'transaction open'),
+      h('span', { class: 'tag', title: t('read_committed consumers do not get this record yet') },
+        t('transaction open')),
   ];
 }
 
@@ -88,19 +89,19 @@ function details(place, record, columns) {
   const { key, value, headers, timestamp_ms: time } = record;
   return h('tr', { key: `${idOf(record)}+`, class: 'details' }, h('td', { colspan: columns },
     h('dl', null,
-      h('dt', null, 'Time'), h('dd', null, `${day(time)} ${clock(time)}`),
-      h('dt', null, 'Key'), h('dd', null, whole(place, record, 'key', key)),
-      headers.map((header) => [h('dt', null, `Header ${header.key}`),
+      h('dt', null, t('Time')), h('dd', null, `${day(time)} ${clock(time)}`),
+      h('dt', null, t('Key')), h('dd', null, whole(place, record, 'key', key)),
+      headers.map((header) => [h('dt', null, t('Header {}', header.key)),
                                h('dd', null, cell(header.value, place.format, true))]),
-      record.headers_omitted > 0 && [h('dt', null, 'Not shown'),
-                                     h('dd', null, count(record.headers_omitted, 'more header'))],
-      h('dt', null, 'Value'), h('dd', null, whole(place, record, 'value', value)))));
+      record.headers_omitted > 0 && [h('dt', null, t('Not shown')),
+                                     h('dd', null, plural('{} more header', '{} more headers', record.headers_omitted))],
+      h('dt', null, t('Value')), h('dd', null, whole(place, record, 'value', value)))));
 }
 
 const schemaLine = ({ id, type, subject, version, error }) =>
-  h('div', { class: 'soft' }, `Schema ${id}`,
-    subject && [`, ${type}: `, h('a', { href: path('schemas', subject, version) }, `version ${version} of ${subject}`)],
-    error && ` · not decoded: ${error}`);
+  h('div', { class: 'soft' }, t('Schema {}', id),
+    subject && [`, ${type}: `, h('a', { href: path('schemas', subject, version) }, t('version {} of {}', version, subject))],
+    error && ` · ${t('not decoded: {}', error)}`);
 
 // All of a key or value; a long one only as a download.
 function whole(place, record, part, preview) {
@@ -114,5 +115,5 @@ function whole(place, record, part, preview) {
           h('div', { class: 'content' }, cell(known, place.format, true)),
           preview !== null && size > 0 && h('a', {
             href: where, download: `${place.name}-${record.partition}-${record.offset}-${part}`,
-          }, `Download ${sizeText(size)}`)];
+          }, t('Download {}', sizeText(size)))];
 }

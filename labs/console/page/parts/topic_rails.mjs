@@ -1,5 +1,6 @@
 // The partitions of a topic: how far each log reaches, which part of it the table shows, where each
 // group is, and what is held back by an open transaction.
+import { t } from '../labels.mjs';
 import { number } from '../model/text.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
 
@@ -18,24 +19,24 @@ export function topicRails(place) {
   const most = Math.max(...partitions.map((partition) => partition.end), 1);
   const x = (offset) => ((offset - least) / Math.max(most - least, 1)) * width;
   const rest = partitions.length - rails_max;
-  return h('section', { class: 'rails', 'aria-label': 'Partitions' },
+  return h('section', { class: 'rails', 'aria-label': t('Partitions') },
     h('div', { drawn: measured('rails') }, width > 0 && partitions.slice(0, rails_max).map((partition) =>
       h('div', { class: hasRoles ? 'partition with-roles' : 'partition' },
         label(place, partition),
         drawing(topic, partition, ranges?.find((r) => r.partition === partition.index), x, width)))),
-    rest > 0 && h('p', { class: 'soft' }, `and ${rest} more: /t/NAME/PARTITION shows one of them`));
+    rest > 0 && h('p', { class: 'soft' }, t('and {} more: /t/NAME/PARTITION shows one of them', rest)));
 }
 
 function label(place, { index, leader, isr, replicas }) {
   const isChosen = place.partition === index;
   const lacks = replicas.length - isr.length;
-  const role = leader < 0 ? h('span', { class: 'bad' }, '✕ no leader')
-    : replicas.length > 1 ? `leader ${leader}` : '';
+  const role = leader < 0 ? h('span', { class: 'bad' }, t('✕ no leader'))
+    : replicas.length > 1 ? t('leader {}', leader) : '';
   return h('div', { class: 'label' },
     h('a', { href: place.link({ partition: isChosen ? null : index }), class: 'choice',
              'aria-current': isChosen ? 'true' : undefined,
-             title: isChosen ? 'Show all partitions' : `Show only partition ${index}` }, `${index}`),
-    role, lacks > 0 && h('span', { class: 'bad' }, `! ${isr.length} of ${replicas.length} in sync`));
+             title: isChosen ? t('Show all partitions') : t('Show only partition {}', index) }, `${index}`),
+    role, lacks > 0 && h('span', { class: 'bad' }, t('! {} of {} in sync', isr.length, replicas.length)));
 }
 
 function drawing(topic, partition, range, x, width) {
@@ -44,12 +45,12 @@ function drawing(topic, partition, range, x, width) {
   const top = flags.length > 0 ? 14 : 2;
   const isHeld = stable !== undefined && stable < end;
   return h('svg', { width: width + end_width, height: top + bar + 6, role: 'img',
-                    'aria-label': `Partition ${index}: offsets ${start} to ${end}` },
+                    'aria-label': t('Partition {}: offsets {} to {}', index, start, end) },
     h('path', { class: 'hair', d: `M0 ${top + bar + 0.5}H${width}` }),
     h('rect', { class: 'record by-node', x: x(start), y: top, width: Math.max(x(end) - x(start), 0),
                 height: bar, rx: 1.5 }),
     isHeld && h('g', { class: 'by-1' },
-      h('title', null, `An open transaction began at offset ${stable}`),
+      h('title', null, t('An open transaction began at offset {}', stable)),
       h('rect', { class: 'record fresh', x: x(stable), y: top + 0.5,
                   width: Math.max(x(end) - x(stable), 2), height: bar - 1 })),
     range && range.to > range.from && h('path', { class: 'cursor-line',
@@ -67,7 +68,7 @@ function groupFlags(flags, index, x, width, top) {
     const isRight = at + word.length * 6 > width;
     const hasRoom = at - edge > 8;
     if (hasRoom) edge = at + word.length * 6;
-    return h('g', { class: 'by-ink' }, h('title', null, `${id} committed offset ${offsets[index]}`),
+    return h('g', { class: 'by-ink' }, h('title', null, t('{} committed offset {}', id, offsets[index])),
       h('path', { class: 'stroke', d: `M${at} 2V${top + bar}` }),
       hasRoom && h('text', { x: isRight ? at - 4 : at + 4, y: 10,
                              'text-anchor': isRight ? 'end' : 'start' }, word));

@@ -1,5 +1,6 @@
 // The two pages of a topic.
 import { path } from '../api.mjs';
+import { t } from '../labels.mjs';
 import { h } from '../view.mjs';
 
 /**
@@ -9,9 +10,9 @@ import { h } from '../view.mjs';
 export const topicTabs = (name, here) =>
   h(
     'nav',
-    { class: 'topic-tabs', 'aria-label': 'Topic' },
+    { class: 'topic-tabs', 'aria-label': t('Topic') },
     [
-      ['Messages', path('t', name)],
-      ['Configuration', path('t', name, 'config')],
-    ].map(([title, href]) => h('a', { href, 'aria-current': title === here ? 'page' : undefined }, title)),
+      ['Messages', t('Messages'), path('t', name)],
+      ['Configuration', t('Configuration'), path('t', name, 'config')],
+    ].map(([id, title, href]) => h('a', { href, 'aria-current': id === here ? 'page' : undefined }, title)),
   );

@@ -1,8 +1,10 @@
 // The consumer group experiment: /experiment. During the guided rounds, the guide has the only controls.
 import { get, path, send } from '../api.mjs';
+import { ClusterState } from '../cluster/cluster_state.mjs';
 import { groupPicture, legend } from '../experiments/group_picture.mjs';
-import { script, snapshotOf } from '../experiments/group_rounds.mjs';
+import { script } from '../experiments/group_rounds.mjs';
 import { Guide } from '../experiments/guide.mjs';
+import { t } from '../labels.mjs';
 import { groupOf } from '../model/group_experiment.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
@@ -10,7 +12,7 @@ import { h } from '../view.mjs';
 /** @typedef {import('../model/group_experiment.mjs').Run} Run */
 
 const every_ms = 400;
-const keyChoices = Object.entries({ many: 'many customers', hot: 'one hot key', none: 'no key' });
+const keyChoices = () => Object.entries({ many: t('many customers'), hot: t('one hot key'), none: t('no key') });
 const partitionChoices = [...'123456'].map((digit) => [digit, digit]);
 
 /** @type {(title: string, choices: string[][], value: string, choose?: (value: string) => unknown) => unknown} */
@@ -31,7 +33,6 @@ const select = (title, choices, value, choose) =>
   );
 
 export default class ExperimentPlace {
-  title = 'Consumer group experiment';
   layout = 'of-list';
   /** @type {Run | null | undefined} undefined until the console has responded */
   run;
@@ -42,12 +43,23 @@ export default class ExperimentPlace {
   /** @param {import('../place.mjs').App} app */
   constructor(app) {
     this.app = app;
-    this.guide = new Guide(app, script, () => this.run && this.execute('finish', {}));
+    this.state = new ClusterState(app);
+    this.guide = new Guide({
+      script,
+      state: this.state,
+      observe: () => ({ run: this.run, execute: this.command }),
+      onLeave: () => this.run && this.execute('finish', {}),
+    });
     this.refresh = new Refresh(app, () => this.update(() => get('/api/experiment')), every_ms);
-    this.ready = this.refresh.now();
+    this.ready = Promise.all([this.refresh.now(), this.state.refresh.now()]);
+  }
+
+  get title() {
+    return t('Consumer groups');
   }
 
   close() {
+    this.state.close();
     this.refresh.stop();
   }
 
@@ -62,9 +74,12 @@ export default class ExperimentPlace {
     return run;
   }
 
+  /** @type {(command: string, body: object) => Promise<Run>} */
+  command = (command, body) => this.update(() => send('POST', path('api', 'experiment', command), body));
+
   /** @type {(command: string, body: object) => Promise<Run | undefined>} */
   execute(command, body) {
-    return this.app.try(() => this.update(() => send('POST', path('api', 'experiment', command), body)));
+    return this.app.try(() => this.command(command, body));
   }
 
   /** @type {import('../experiments/group_picture.mjs').Button} */
@@ -75,50 +90,29 @@ export default class ExperimentPlace {
     return this.run?.started_ms === this.guide.progress.notes.started_ms ? this.run : null;
   }
 
-  // A round starts over if its run has finished or was replaced.
-  /** @returns {import('../experiments/guide.mjs').Step} */
-  nextStep() {
-    const { guide, guidedRun: run } = this;
-    const { steps, result } = script.rounds[guide.progress.round];
-    const { seen = [], before = null } = run?.state === 'running' ? guide.progress.notes : {};
-    if (seen.length === steps.length) return guide.finishRound(result(seen));
-    const { words, button, command, during, observe } = steps[seen.length];
-    if (run && before) {
-      const observation = observe(groupOf(run, 'packing'), before);
-      if (observation) guide.note({ seen: [...seen, observation], before: null });
-      return { words: during };
-    }
-    const act = async () => {
-      const changed = await this.execute(...command);
-      if (changed)
-        guide.note({ started_ms: changed.started_ms, seen, before: snapshotOf(groupOf(changed, 'packing')) });
-    };
-    return { words: words(seen), button, act };
-  }
-
   controls() {
     const { run, wanted, button } = this;
-    const tools = { class: 'tools', role: 'group', 'aria-label': 'Your own run' };
+    const tools = { class: 'tools', role: 'group', 'aria-label': t('Your own run') };
     if (run?.state !== 'running') {
       return h(
         'div',
         tools,
-        button('Start your own run', 'start', wanted),
-        select('Partitions', partitionChoices, `${wanted.partitions}`, (value) =>
+        button(t('Start your own run'), 'start', wanted),
+        select(t('Partitions'), partitionChoices, `${wanted.partitions}`, (value) =>
           Object.assign(wanted, { partitions: Number(value) }),
         ),
-        select('Keys', keyChoices, wanted.keys, (keys) => Object.assign(wanted, { keys })),
-        'Customers send 30 orders a second, and each consumer can process 20.',
+        select(t('Keys'), keyChoices(), wanted.keys, (keys) => Object.assign(wanted, { keys })),
+        t('Customers send 30 orders a second, and each consumer can process 20.'),
       );
     }
     return h(
       'div',
       tools,
-      button('Stop this run', 'finish', {}),
-      select('Partitions', partitionChoices, `${run.ends.length}`),
-      select('Keys', keyChoices, run.keys, (keys) => this.execute('orders', { keys })),
-      button(run.paused ? 'Resume the orders' : 'Pause the orders', 'orders', { paused: !run.paused }),
-      groupOf(run, 'billing').consumers.length === 0 && button('Add a second group', 'add', { group: 'billing' }),
+      button(t('Stop this run'), 'finish', {}),
+      select(t('Partitions'), partitionChoices, `${run.ends.length}`),
+      select(t('Keys'), keyChoices(), run.keys, (keys) => this.execute('orders', { keys })),
+      button(run.paused ? t('Resume the orders') : t('Pause the orders'), 'orders', { paused: !run.paused }),
+      groupOf(run, 'billing').consumers.length === 0 && button(t('Add a second group'), 'add', { group: 'billing' }),
     );
   }
 
@@ -130,40 +124,44 @@ export default class ExperimentPlace {
         .map((name) => groupOf(run, name))
         .filter(({ consumers }) => consumers.length > 0)
         .map((group) => groupPicture(group, hasControls && run.state === 'running' ? this.button : undefined)),
-      legend,
+      legend(),
       run.keys === 'none' &&
         h(
           'p',
           { class: 'soft' },
-          "Without a key, this producer changes the partition only after 16 KiB, as Java's does.",
+          t("Without a key, this producer changes the partition only after 16 KiB, as Java's does."),
         ),
     ];
   }
 
   view() {
     const { app, guide } = this;
-    if (this.run === undefined) return app.waiting('Loading the experiment …');
-    const { read_only: isReadOnly, layout } = app.console;
-    const isGuided = guide.progress.isRunning && !isReadOnly;
-    const isFree = !isGuided && !isReadOnly;
-    const run = isGuided ? this.guidedRun : this.run;
-    const topic = (/** @type {string} */ name) => h('a', { href: path('t', name) }, name);
+    if (this.run === undefined || !this.state.isLoaded) return app.waiting(t('Loading the experiment …'));
+    const isFree = !guide.isRunning && !app.console.read_only;
+    const run = guide.isRunning ? this.guidedRun : this.run;
+    const topic = (/** @type {string} */ name) => h('a', { href: path('t', name), translate: 'no' }, name);
     return h(
       'main',
       { class: 'list-place' },
       h(
         'h1',
         null,
-        'Consumer groups',
-        run && h('small', null, 'The consumers read ', topic(run.topic), ', and write to ', topic(run.receipts), '.'),
+        t('Consumer groups'),
+        run &&
+          h(
+            'small',
+            null,
+            t('The consumers read'),
+            ' ',
+            topic(run.topic),
+            t(', and write to'),
+            ' ',
+            topic(run.receipts),
+            '.',
+          ),
       ),
-      isReadOnly &&
-        h('p', { class: 'soft' }, 'The experiment creates topics, so it needs a console without --read-only.'),
-      isGuided && guide.runningView(() => this.nextStep()),
-      isFree && [
-        guide.summaryView(layout && h('a', { class: 'aside', href: '/cluster' }, 'Another experiment: kill a leader')),
-        this.controls(),
-      ],
+      guide.view(h('a', { class: 'aside', href: '/experiments' }, t('All experiments'))),
+      isFree && this.controls(),
       run && this.picture(run, isFree),
     );
   }

@@ -1,7 +1,8 @@
 // Consumer groups: /groups, and one of them: /groups/ID with its members, what each of them reads, and
 // how far the group is behind.
 import { get, path, send } from '../api.mjs';
-import { count, number, span } from '../model/text.mjs';
+import { plural, t, withCode } from '../labels.mjs';
+import { number, span } from '../model/text.mjs';
 import { Chart, groupChart } from '../parts/chart.mjs';
 import { GroupHistory } from '../parts/group_history.mjs';
 import { LongList } from '../parts/long_list.mjs';
@@ -9,35 +10,35 @@ import { who } from '../parts/who.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 
-const columns = [['Group', 'wide'], ['State', ''], ['Protocol', ''], ['Members', 'n'], ['Lag', 'n']];
+const columns = () => [[t('Group'), 'wide'], [t('State'), ''], [t('Protocol'), ''], [t('Members'), 'n'], [t('Lag'), 'n']];
 const hues = 5;
 const lag_width = 120;  // px, of the largest lag
 
 // Kafka's states, for somebody who reads them the first time.
-const states = {
-  Stable: 'every partition has a member',
-  Empty: 'no members; any committed offsets remain',
-  PreparingRebalance: 'waiting for the members to join again',
-  CompletingRebalance: 'waiting for the new assignment',
-  Assigning: 'computing the new assignment',
-  Reconciling: 'members are handing partitions over',
-  NotReady: 'waiting for the topics of its topology',
-  Dead: 'the group no longer exists',
-};
+const states = () => ({
+  Stable: t('every partition has a member'),
+  Empty: t('no members; any committed offsets remain'),
+  PreparingRebalance: t('waiting for the members to join again'),
+  CompletingRebalance: t('waiting for the new assignment'),
+  Assigning: t('computing the new assignment'),
+  Reconciling: t('members are handing partitions over'),
+  NotReady: t('waiting for the topics of its topology'),
+  Dead: t('the group no longer exists'),
+});
 
-const protocols = {
-  classic: 'The members assign the partitions. A rebalance stops all of them until everybody has joined.',
-  cooperative: 'The members assign the partitions. They keep those that do not move.',
-  consumer: 'The coordinator assigns the partitions. A rebalance stops only those that move.',
-  share: 'Members share partitions and acknowledge single records. All records before the start offset are done.',
-  streams: 'The coordinator assigns the tasks of a Kafka Streams application. These are the partitions that they read.',
-};
+const protocols = () => ({
+  classic: t('The members assign the partitions. A rebalance stops all of them until everybody has joined.'),
+  cooperative: t('The members assign the partitions. They keep those that do not move.'),
+  consumer: t('The coordinator assigns the partitions. A rebalance stops only those that move.'),
+  share: t('Members share partitions and acknowledge single records. All records before the start offset are done.'),
+  streams: t('The coordinator assigns the tasks of a Kafka Streams application. These are the partitions that they read.'),
+});
 
 const known = (value, write = number) => (value === null || value === undefined ? '–' : write(value));
 
 export default class GroupsPlace {
   constructor(app, [id]) {
-    Object.assign(this, { app, id, title: id ?? 'Groups', layout: 'of-list', answer: null });
+    Object.assign(this, { app, id, layout: 'of-list', answer: null });
     this.list = new LongList(app.redraw);
     this.actors = new Map();  // of members, also of those that left: a letter stays who it was
     this.refresh = new Refresh(app, async () => {
@@ -47,6 +48,8 @@ export default class GroupsPlace {
     this.chart = id === undefined ? undefined : new Chart(app, groupChart(id));
     this.ready = this.refresh.now();
   }
+
+  get title() { return this.id ?? t('Groups'); }
 
   close() {
     this.refresh.stop();
@@ -64,21 +67,20 @@ export default class GroupsPlace {
   }
 
   view() {
-    if (!this.answer) return this.app.waiting('Loading the groups …');
+    if (!this.answer) return this.app.waiting(t('Loading the groups …'));
     return this.id === undefined ? this.all() : this.one();
   }
 
   all() {
     const { groups } = this.answer;
     return h('main', { class: 'list-place' },
-      h('h1', null, 'Groups', h('small', null, `${groups.length}`),
-        h('a', { class: 'plain aside', href: '/experiment' }, 'Experiment: how does a group share the work?')),
+      h('h1', null, t('Groups'), h('small', null, `${groups.length}`),
+        h('a', { class: 'plain aside', href: '/experiment' }, t('Experiment: how does a group share the work?'))),
       groups.length === 0
-        ? h('p', { class: 'soft' }, 'No groups yet. A consumer with a ', h('code', null, 'group.id'),
-            ' creates one.')
-        : this.list.view('Groups', columns, groups, (group) => [
+        ? h('p', { class: 'soft' }, withCode(t('No groups yet. A consumer with a `group.id` creates one.')))
+        : this.list.view(t('Groups'), columns(), groups, (group) => [
           h('a', { href: path('groups', group.id) }, group.id),
-          h('span', { title: states[group.state] ?? '' }, group.state), group.protocol,
+          h('span', { title: states()[group.state] ?? '' }, group.state), group.protocol,
           known(group.members), known(group.lag)]));
   }
 
@@ -90,38 +92,38 @@ export default class GroupsPlace {
     const history = this.history?.view();
     const members = this.answer.members.map((member) =>
       ({ ...member, actor: this.actorOf(member.id, member.client_id) }));
-    const facts = [`${state}: ${states[state] ?? ''}`, `${type} protocol`, protocol,
-                   generation !== null && `epoch ${generation}`,
+    const facts = [`${state}: ${states()[state] ?? ''}`, t('{} protocol', type), protocol,
+                   generation !== null && t('epoch {}', generation),
                    type === 'classic' && this.history?.generation > 0 &&
-                     `generation ${this.history.generation}`].filter(Boolean);
+                     t('generation {}', this.history.generation)].filter(Boolean);
     return h('main', { class: 'list-place' },
       h('h1', null, this.id, h('small', null, facts.join(' · '))),
-      h('p', { class: 'soft' }, protocols[/cooperative/.test(protocol) ? 'cooperative' : type]),
+      h('p', { class: 'soft' }, protocols()[/cooperative/.test(protocol) ? 'cooperative' : type]),
       this.app.diagnoses.list((one) => one.group === this.id),
       this.chart.view(),
-      members.length > 0 && [h('h2', null, 'Members', h('small', null, `${members.length}`)),
+      members.length > 0 && [h('h2', null, t('Members'), h('small', null, `${members.length}`)),
                              this.memberTable(members)],
       history,
-      h('h2', null, type === 'share' ? 'Start offsets' : 'Committed offsets',
+      h('h2', null, type === 'share' ? t('Start offsets') : t('Committed offsets'),
         h('small', null, lagSummary(offsets))),
       this.offsetTable(offsets, members),
       !this.app.console.read_only && members.length > 0 &&
-        h('p', { class: 'soft after' }, 'To reset an offset, stop the members first.'));
+        h('p', { class: 'soft after' }, t('To reset an offset, stop the members first.')));
   }
 
   memberTable(members) {
     const { type, generation } = this.answer;
     const hasEpochs = type !== 'classic';
-    const titles = ['Client', ...(hasEpochs ? ['Epoch'] : []), 'Partitions', 'Host', 'Member id'];
+    const titles = [t('Client'), ...(hasEpochs ? [t('Epoch')] : []), t('Partitions'), t('Host'), t('Member id')];
     return h('table', { class: 'plain-table' }, head(titles),
       h('tbody', null, members.map((member) => h('tr', { key: member.id },
         h('td', null, who(member.actor), ' ', h('b', null, member.client_id),
           member.id === this.answer.leader &&
-            h('span', { class: 'tag', title: 'This member computes the assignment' }, 'leader')),
+            h('span', { class: 'tag', title: t('This member computes the assignment') }, t('leader'))),
         hasEpochs && h('td', { class: 'n' }, epoch(member, generation)),
         h('td', null, assignment(member.partitions),
           member.awaited?.length > 0 && h('span', { class: 'soft' },
-            ` · waits for ${assignment(member.awaited)}`)),
+            ` · ${t('waits for {}', assignment(member.awaited))}`)),
         h('td', { class: 'soft' }, member.host.replace(/^\//, '')),
         h('td', { class: 'soft id', title: member.id }, member.instance_id ?? member.id)))));
   }
@@ -130,9 +132,9 @@ export default class GroupsPlace {
     const most = Math.max(...offsets.map((each) => each.lag ?? 0), 1);
     const readers = readersOf(members);
     const canReset = !this.app.console.read_only && members.length === 0;
-    const position = this.answer.type === 'share' ? 'Start' : 'Committed';
-    const names = ['Partition', position, 'Log end', 'Lag', '', 'Oldest unread record'];
-    return h('table', { class: 'plain-table' }, head(canReset ? [...names, 'New offset'] : names),
+    const position = this.answer.type === 'share' ? t('Start offset') : t('Committed');
+    const names = [t('Partition'), position, t('Log end'), t('Lag'), '', t('Oldest unread record')];
+    return h('table', { class: 'plain-table' }, head(canReset ? [...names, t('New offset')] : names),
       h('tbody', null, offsets.map((each) => {
         const owners = readers.get(`${each.topic},${each.partition}`) ?? [];
         const owner = owners.length === 1 && owners[0];
@@ -146,7 +148,7 @@ export default class GroupsPlace {
             class: `lag ${owner ? `by-${owner.hue}` : 'by-node'}`, 'aria-hidden': 'true',
             style: { width: `${((each.lag ?? 0) / most) * lag_width}px` } })),
           h('td', { class: 'soft' }, each.lag > 0 && each.lag_ms !== null
-            ? `written ${span(each.lag_ms * 1000)} ago` : ''),
+            ? t('written {} ago', span(each.lag_ms * 1000)) : ''),
           canReset && h('td', null, this.resetForm(each)));
       })));
   }
@@ -161,8 +163,8 @@ export default class GroupsPlace {
     };
     return h('form', { class: 'inline', onsubmit: submit },
       h('input', { name: 'offset', type: 'number', min: 0, required: true,
-                   placeholder: `${before ?? ''}`, 'aria-label': `New offset of ${topic} ${partition}` }),
-      h('button', { class: 'plain' }, 'Set'));
+                   placeholder: `${before ?? ''}`, 'aria-label': t('New offset of {} {}', topic, partition) }),
+      h('button', { class: 'plain' }, t('Set')));
   }
 }
 
@@ -170,10 +172,10 @@ export default class GroupsPlace {
 function lagSummary(offsets) {
   const lag = offsets.reduce((sum, each) => sum + Math.max(each.lag ?? 0, 0), 0);
   const unknown = offsets.filter((each) => each.lag === null && each.end !== 0).length;
-  if (offsets.every((each) => each.committed === null)) return 'none yet, so the lag is unknown';
-  return [lag > 0 && `${count(lag, 'record')} behind`,
-          unknown > 0 && `the lag of ${count(unknown, 'partition')} is unknown`]
-    .filter(Boolean).join(' · ') || 'at the end of each partition';
+  if (offsets.every((each) => each.committed === null)) return t('none yet, so the lag is unknown');
+  return [lag > 0 && plural('{} record behind', '{} records behind', lag),
+          unknown > 0 && plural('the lag of {} partition is unknown', 'the lag of {} partitions is unknown', unknown)]
+    .filter(Boolean).join(' · ') || t('at the end of each partition');
 }
 
 // By "topic,partition". Only in a share group does a partition have several.
@@ -190,22 +192,23 @@ function committed({ topic, partition, committed: offset, end }) {
   if (offset === null || offset < 0) return '–';
   const shown = Math.min(offset, (end ?? offset) - 1);
   return shown < 0 ? number(offset)
-    : h('a', { href: path('t', topic, partition, shown), title: 'Show the record at this offset' },
+    : h('a', { href: path('t', topic, partition, shown), title: t('Show the record at this offset') },
         number(offset));
 }
 
 // How far a member is: it follows the group's epoch when it has given up what it no longer may read.
 const epoch = (member, generation) => (member.epoch === generation || member.epoch < 0
-  ? (member.epoch < 0 ? 'away' : member.epoch)
-  : h('span', { title: `The group is at epoch ${generation}` }, `${member.epoch} → ${generation}`));
+  ? (member.epoch < 0 ? t('away') : member.epoch)
+  : h('span', { title: t('The group is at epoch {}', generation) }, `${member.epoch} → ${generation}`));
 
+const numeric = () => [t('Epoch'), t('Committed'), t('Start offset'), t('Log end'), t('Lag')];
 const head = (titles) => h('thead', null, h('tr', null, titles.map((title) =>
-  h('th', { scope: 'col', class: /^(Epoch|Committed|Start|Log end|Lag)$/.test(title) ? 'n' : '' }, title))));
+  h('th', { scope: 'col', class: numeric().includes(title) ? 'n' : '' }, title))));
 
 function assignment(partitions) {
   const topics = new Map();
   for (const [topic, partition] of partitions) {
     topics.set(topic, [...(topics.get(topic) ?? []), partition]);
   }
-  return [...topics].map(([topic, indexes]) => `${topic} ${indexes.join(', ')}`).join(' · ') || 'none';
+  return [...topics].map(([topic, indexes]) => `${topic} ${indexes.join(', ')}`).join(' · ') || t('none');
 }

@@ -1,15 +1,18 @@
 // An address that names no place.
+import { t, withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
 
 export default class MissingPlace {
-  title = 'Not found';
+  get title() {
+    return t('Not found');
+  }
 
   view() {
     return h(
       'main',
       { class: 'welcome' },
-      h('h1', null, 'Not found'),
-      h('p', null, 'The console has no page at ', h('code', null, location.pathname), '.'),
+      h('h1', null, this.title),
+      h('p', null, withCode(t('The console has no page at `{}`.', location.pathname))),
     );
   }
 }

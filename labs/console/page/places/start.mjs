@@ -1,8 +1,10 @@
 // Start: /start, and the Wire page until something is recorded. What kraftlab is, a first message on
 // its way through a topic, and the ways on.
 import { get, path, send } from '../api.mjs';
-import { preferredLanguage, t, withCode } from '../labels.mjs';
+import { t, withCode } from '../labels.mjs';
+import { inOrder } from '../model/pages.mjs';
 import { copyable } from '../parts/copyable.mjs';
+import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 
 const topic = 'hello';
@@ -12,18 +14,23 @@ const retry_ms = 100;
 const records_shown = 4;
 const suggestion = 'Hello, Kafka';
 
+const hasTopic = async () =>
+  (await get('/api/topics?names')).topics.some((/** @type {{ name: string }} */ { name }) => name === topic);
+
 // A new topic has its leader a moment later.
+/** @type {(error: Error) => boolean} */
+const isTransient = ({ message }) => /UNKNOWN_TOPIC|NOT_LEADER|no leader/.test(message);
+
 /** @type {(text: string) => Promise<number>} */
 async function sendMessage(text) {
-  const { topics } = await get('/api/topics?names');
-  if (!topics.some((/** @type {{ name: string }} */ { name }) => name === topic)) {
+  if (!(await hasTopic())) {
     await send('POST', '/api/topics', { name: topic, partitions: 1, replication_factor: 1, config: {} });
   }
   for (let tries = 1; ; ++tries) {
     try {
       return (await send('POST', records, { partition: 0, key: null, value: text, headers: {} })).offset;
     } catch (/** @type {any} */ error) {
-      if (tries === tries_max || !/UNKNOWN_TOPIC|NOT_LEADER|no leader/.test(error.message)) throw error;
+      if (tries === tries_max || !isTransient(error)) throw error;
       await new Promise((done) => setTimeout(done, retry_ms));
     }
   }
@@ -40,32 +47,72 @@ const arrow = (isUsed) => h('i', { class: `arrow ${isUsed ? 'used' : ''}`, 'aria
 const way = (href, title, text, action) =>
   h('li', null, h('a', { href }, h('h2', null, title), h('p', null, text), h('b', null, `${action} →`)));
 
-/** @type {(messages: Map<number, string>) => [number, string][]} */
-const latestOf = (messages) => [...messages].sort(([a], [b]) => a - b).slice(-records_shown);
+/** @typedef {{ key: string, partition: number, offset: number, text: string }} Message */
+
+/** @type {(a: Message, b: Message) => number} */
+const byOffset = (a, b) => a.offset - b.offset;
+
+// The newest ones, of all partitions. The page's own looks stay out of the recording.
+/** @type {(isRecorded: boolean) => Promise<Message[]>} */
+async function newestMessages(isRecorded) {
+  if (!(await hasTopic())) return [];
+  const page = await get(`${records}?limit=${records_shown}${isRecorded ? '&recorded' : ''}`);
+  const all = inOrder(page.records).reverse();
+  if (all.every((/** @type {Message} */ { partition }) => partition === 0)) all.sort(byOffset);
+  return all.map((/** @type {any} */ { partition, offset, value, timestamp_ms: time }) => ({
+    key: `${partition} ${offset} ${time}`,
+    partition,
+    offset,
+    text: value?.text ?? '',
+  }));
+}
 
 export default class StartPlace {
-  title = 'Start';
-  labels = {};
   /** @type {{ id: string } | null} the lab to go on with */
   lab = { id: '01' };
-  /** @type {Map<number, string>} the topic's messages that this page knows, by offset */
-  stored = new Map();
-  /** @type {Map<number, string>} */
-  read = new Map();
-  status = '';
+  /** @type {Message[] | undefined} undefined while the broker has not said what the topic holds */
+  stored;
+  /** @type {Message[]} what the consumer got when it last read */
+  read = [];
+  status = () => t('This is a real broker. Type a message, or just click Send.');
   busy = '';
   isBegun = false;
+  /** @type {Promise<unknown>} */
+  queue = Promise.resolve();
 
   /** @param {import('../place.mjs').App} app */
   constructor(app) {
     this.app = app;
+    // Requests take turns, so that an older state never replaces a newer one.
+    const load = () => this.load();
+    this.refresh = new Refresh(app, () => (this.queue = this.queue.then(load, load)));
+    this.refresh.now();
     this.informed();
+  }
+
+  get title() {
+    return t('Start');
+  }
+
+  close() {
+    this.refresh.stop();
+  }
+
+  async load() {
+    try {
+      this.stored = await newestMessages(false);
+    } catch (/** @type {any} */ error) {
+      if (isTransient(error)) return;
+      this.stored = undefined;
+      throw error;
+    }
+    this.app.redraw();
   }
 
   async informed() {
     if (!this.app.console.labs) return;
-    const course = await this.app.try(() => get(`/api/labs?lang=${preferredLanguage()}`));
-    if (course) Object.assign(this, { labels: course.labels ?? {}, lab: course.next });
+    const course = await this.app.try(() => get('/api/labs'));
+    if (course) this.lab = course.next;
     this.app.redraw();
   }
 
@@ -75,6 +122,7 @@ export default class StartPlace {
     Object.assign(this, { busy: what, isBegun: true });
     this.app.redraw();
     await this.app.try(work);
+    await this.refresh.now();
     this.busy = '';
     this.app.redraw();
   }
@@ -86,19 +134,16 @@ export default class StartPlace {
     const text = form.text.value || suggestion;
     this.perform('send', async () => {
       const offset = await sendMessage(text);
-      this.stored.set(offset, text);
-      this.status = t('✓ The broker stored it at offset {}. An offset is a place in the list, counted from 0.', offset);
+      this.status = () =>
+        t('✓ The broker stored it at offset {}. An offset is a place in the list, counted from 0.', offset);
       form.reset();
     });
   }
 
   readBack() {
     this.perform('read', async () => {
-      for (const { offset, value } of (await get(`${records}?partition=0&limit=${records_shown}&recorded`)).records) {
-        this.read.set(offset, value?.text ?? '');
-        this.stored.set(offset, value?.text ?? '');
-      }
-      this.status = t('Reading removes nothing. Send another message, and read again.');
+      this.read = await newestMessages(true);
+      this.status = () => t('Reading removes nothing. Send another message, and read again.');
     });
   }
 
@@ -145,7 +190,8 @@ export default class StartPlace {
   }
 
   journey() {
-    const hasUnread = [...this.stored.keys()].some((offset) => !this.read.has(offset));
+    const { stored = [] } = this;
+    const hasUnread = stored.some(({ key }) => !this.read.some((message) => message.key === key));
     return h(
       'section',
       { key: 'journey', class: 'journey', 'aria-label': t('Send a first message') },
@@ -154,16 +200,16 @@ export default class StartPlace {
         'div',
         { class: 'stations' },
         this.producer(hasUnread),
-        arrow(this.stored.size > 0),
+        arrow(stored.length > 0),
         this.log(),
-        arrow(this.read.size > 0),
+        arrow(this.read.length > 0),
         this.consumer(hasUnread),
       ),
       h(
         'p',
         { class: 'journey-status' },
-        h('span', { role: 'status' }, this.status || t('This is a real broker. Type a message, or just click Send.')),
-        this.stored.size > 0 && h('a', { href: '/' }, t('See what the server saw')),
+        h('span', { role: 'status' }, this.status()),
+        stored.length > 0 && h('a', { href: '/' }, t('See what the server saw')),
       ),
     );
   }
@@ -187,9 +233,13 @@ export default class StartPlace {
   }
 
   log() {
-    const shown = latestOf(this.stored);
-    const next = (shown.at(-1)?.[0] ?? -1) + 1;
-    const free = Array.from({ length: Math.max(records_shown - shown.length, 0) }, (_, at) => at);
+    const shown = this.stored ?? [];
+    const hasPartitions = shown.some(({ partition }) => partition > 0);
+    const next = hasPartitions ? 0 : (shown.at(-1)?.offset ?? -1) + 1;
+    const free = Array.from({ length: this.stored ? Math.max(records_shown - shown.length, 0) : 0 }, (_, at) => at);
+    /** @type {(message: Message) => string} */
+    const placeOf = ({ partition, offset }) =>
+      hasPartitions ? t('partition {}, offset {}', partition, offset) : t('offset {}', offset);
     return station(
       t('Broker'),
       t('A Kafka server. It appends each message to a topic: a list with a name.'),
@@ -197,8 +247,13 @@ export default class StartPlace {
       h(
         'ol',
         { class: 'topic-log', 'aria-label': t('Messages') },
-        shown.map(([offset, text]) =>
-          h('li', { key: offset }, h('span', { title: text }, text), h('small', null, t('offset {}', offset))),
+        shown.map((message) =>
+          h(
+            'li',
+            { key: message.key },
+            h('span', { title: message.text }, message.text),
+            h('small', null, placeOf(message)),
+          ),
         ),
         free.map((at) =>
           h('li', { class: 'free', 'aria-hidden': 'true' }, h('span'), h('small', null, next > 0 && `${next + at}`)),
@@ -216,7 +271,7 @@ export default class StartPlace {
         'button',
         {
           class: `plain ${hasUnread ? 'strong' : ''}`,
-          disabled: this.stored.size === 0,
+          disabled: !this.stored?.length,
           'aria-disabled': this.busy === 'read' && 'true',
           onclick: () => this.readBack(),
         },
@@ -225,7 +280,7 @@ export default class StartPlace {
       h(
         'ol',
         { class: 'received' },
-        latestOf(this.read).map(([offset, text]) => h('li', { key: offset }, h('small', null, `${offset}`), text)),
+        this.read.map(({ key, offset, text }) => h('li', { key }, h('small', null, `${offset}`), text)),
       ),
     );
   }

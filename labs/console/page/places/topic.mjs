@@ -2,9 +2,10 @@
 // of other messages is in the #hash, as ranges of offsets (model/pages.mjs) or as a time: #at=MS. How
 // messages are shown, and which are open, is in the ?query. So each of these can be a link.
 import { get, path, send } from '../api.mjs';
+import { plural, t, withCode } from '../labels.mjs';
 import { encode, isEmpty, newer, older } from '../model/pages.mjs';
 import { views } from '../model/preview.mjs';
-import { count, number } from '../model/text.mjs';
+import { number } from '../model/text.mjs';
 import { Chart, topicChart } from '../parts/chart.mjs';
 import { messages } from '../parts/messages.mjs';
 import { sendForm } from '../parts/send_form.mjs';
@@ -78,7 +79,7 @@ export default class TopicPlace {
 
   async remove() {
     const { records } = this.summary();
-    if (!confirm(`Delete the topic ${this.name} and its ${records}?`)) return;
+    if (!confirm(t('Delete the topic {} and its {}?', this.name, records))) return;
     await this.app.try(async () => {
       await send('DELETE', path('api', 'topics', this.name));
       this.app.go('/t');
@@ -100,21 +101,21 @@ export default class TopicPlace {
 
   summary() {
     const { partitions } = this.reader.topic;
-    const records = count(partitions.reduce((sum, each) => sum + each.end - each.start, 0), 'record');
+    const records = plural('{} record', '{} records', partitions.reduce((sum, each) => sum + each.end - each.start, 0));
     const isOffline = partitions.some(({ leader }) => leader === null || leader < 0);
-    return { partitions: partitions.length, records: isOffline ? 'unknown number of records' : records };
+    return { partitions: partitions.length, records: isOffline ? t('unknown number of records') : records };
   }
 
   view() {
     const { topic } = this.reader;
     if (!topic) {  // the configuration can be read even if the messages cannot
-      return this.app.waiting('Loading the messages …') ?? (this.app.error.status > 500 &&
+      return this.app.waiting(t('Loading the messages …')) ?? (this.app.error.status > 500 &&
         h('main', { class: 'topic-place' }, h('h1', null, this.name), topicTabs(this.name, 'Messages')));
     }
     const { partitions, records } = this.summary();
     return h('main', { class: 'topic-place' },
       h('h1', null, this.name, h('small', null,
-        `${count(partitions, 'partition')} · ${records}`,
+        `${plural('{} partition', '{} partitions', partitions)} · ${records}`,
         Object.entries(topic.config ?? {}).map(([key, value]) => ` · ${key}=${value}`)),
       this.buttons()),
       topicTabs(this.name, 'Messages'),
@@ -131,16 +132,15 @@ export default class TopicPlace {
     if (this.app.console.read_only) return undefined;
     return h('span', { class: 'aside buttons' },
       h('button', { class: 'plain', 'aria-expanded': `${this.isSending}`, onclick: () => this.toggleForm() },
-        'Send a message'),
-      h('button', { class: 'plain', onclick: () => this.remove() }, 'Delete the topic'));
+        t('Send a message')),
+      h('button', { class: 'plain', onclick: () => this.remove() }, t('Delete the topic')));
   }
 
   transactions({ producers = [] }) {
     const open = producers.filter((each) => (each.transaction_start ?? -1) >= 0);
     return open.length > 0 && h('p', { class: 'note' }, open.map((each) =>
-      h('span', null, `Producer ${each.producer_id} has an open transaction in partition ` +
-        `${each.partition} since offset ${each.transaction_start}. Consumers with ` +
-        'isolation.level=read_committed wait there. ')));
+      h('span', null, withCode(t('Producer {} has an open transaction in partition {} since offset {}. Consumers with `isolation.level=read_committed` wait there.',
+                                 each.producer_id, each.partition, each.transaction_start)), ' ')));
   }
 
   tools() {
@@ -153,20 +153,20 @@ export default class TopicPlace {
     return h('div', { class: 'tools' },
       h('button', { class: 'plain', 'aria-pressed': `${this.reader.follows}`,
                     onclick: () => this.app.go(this.link()) },
-      this.reader.follows ? '● newest' : 'newest'),
-      h('form', { onsubmit: goTo('offset') }, h('label', null, 'offset ',
+      `${this.reader.follows ? '● ' : ''}${t('newest')}`),
+      h('form', { onsubmit: goTo('offset') }, h('label', null, `${t('offset')} `,
         h('input', { name: 'offset', inputmode: 'numeric', size: 8, pattern: '[0-9]+' }))),
-      h('form', { onsubmit: goTo('time') }, h('label', null, 'time ',
+      h('form', { onsubmit: goTo('time') }, h('label', null, `${t('time')} `,
         h('input', { name: 'time', type: 'datetime-local', step: 1 }))),
       h('form', { onsubmit: goTo('find') }, h('input', {
-        type: 'search', name: 'find', placeholder: 'text, or $.customer.id = 7',
+        type: 'search', name: 'find', placeholder: t('text, or $.customer.id = 7'),
         value: this.typed ?? this.find, oninput: ({ target }) => { this.typed = target.value; },
-        'aria-label': 'Find messages by text or by a JSON path', size: 26 })),
-      h('label', { title: 'What a consumer with isolation.level=read_committed gets' },
+        'aria-label': t('Find messages by text or by a JSON path'), size: 26 })),
+      h('label', { title: t('What a consumer with isolation.level=read_committed gets') },
         h('input', { type: 'checkbox', checked: committed, onchange: () => this.app.go(
-          this.link({ isolation: committed ? '' : 'read_committed' })) }), ' committed only'),
-      h('span', { class: 'choices aside', role: 'group', 'aria-label': 'Show values as' },
-        views.map(([name, title]) => h('button', {
+          this.link({ isolation: committed ? '' : 'read_committed' })) }), ` ${t('committed only')}`),
+      h('span', { class: 'choices aside', role: 'group', 'aria-label': t('Show values as') },
+        views().map(([name, title]) => h('button', {
           'aria-pressed': `${this.format === name}`,
           onclick: () => this.app.go(this.link({ view: name === 'text' ? '' : name,
                                                  ranges: this.reader.ranges })),
@@ -187,11 +187,11 @@ export default class TopicPlace {
     const after = this.newerRanges();
     const page = (ranges, title) => (isEmpty(ranges) ? h('span', { class: 'soft' }, title)
       : h('a', { href: this.link({ ranges }) }, title));
-    const nothing = this.find ? `Nothing found in ${number(scanned)} messages.` : 'No messages here.';
+    const nothing = this.find ? t('Nothing found in {} messages.', number(scanned)) : t('No messages here.');
     return [records.length === 0 ? h('p', { class: 'empty' }, nothing) : messages(this),
-            h('p', { class: 'pages' }, page(after, '← newer'), page(before, 'older →'),
+            h('p', { class: 'pages' }, page(after, t('← newer')), page(before, t('older →')),
               this.find && h('span', { class: 'soft' },
-                `${count(records.length, 'match', 'matches')} in ${count(scanned, 'message')}` +
-                `${more ? '; older messages were not searched yet' : ''}`))];
+                t('{} in {}', plural('{} match', '{} matches', records.length), plural('{} message', '{} messages', scanned)),
+                more && `; ${t('older messages were not searched yet')}`))];
   }
 }

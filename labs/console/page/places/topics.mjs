@@ -1,28 +1,37 @@
 // All topics: /t, or /t?name=pay&internal=1 with only some of them. Another is made here.
 import { get, path, send } from '../api.mjs';
+import { t } from '../labels.mjs';
 import { sizeText } from '../model/preview.mjs';
 import { number } from '../model/text.mjs';
 import { LongList } from '../parts/long_list.mjs';
+import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 
-const columns = [['Topic', 'wide'], ['Partitions', 'n'], ['Replicas', 'n'], ['Records', 'n'],
-                 ['Size', 'n']];
+const columns = () => [[t('Topic'), 'wide'], [t('Partitions'), 'n'], [t('Replicas'), 'n'], [t('Records'), 'n'],
+                       [t('Size'), 'n']];
 
-const known = (value, shown) => (value === undefined ? '…' : value === null ? 'unknown' : shown(value));
+const every_ms = 3000;
+
+const known = (value, shown) => (value === undefined ? '…' : value === null ? t('unknown') : shown(value));
 
 export default class TopicsPlace {
   constructor(app) {
     const query = new URLSearchParams(location.search);
-    Object.assign(this, { app, title: 'Topics', layout: 'of-list', topics: null, isCreating: false,
+    Object.assign(this, { app, layout: 'of-list', topics: null, isCreating: false,
                           wanted: query.get('name') ?? '', showsInternal: query.has('internal') });
     this.list = new LongList(app.redraw);
+    this.refresh = new Refresh(app, () => this.take('/api/topics'), every_ms);
     this.ready = this.load();
   }
 
+  get title() { return t('Topics'); }
+
+  close() { this.refresh.stop(); }
+
   // The names are there at once; to count the records of thousands of topics takes longer.
   async load() {
-    await this.app.try(() => this.take('/api/topics?names'));
-    if (this.topics) this.app.try(() => this.take('/api/topics'));
+    await this.app.try(() => this.take('/api/topics?names'), this.refresh);
+    this.refresh.now();
   }
 
   async take(address) {
@@ -61,42 +70,42 @@ export default class TopicsPlace {
   }
 
   view() {
-    if (!this.topics) return this.app.waiting('Loading the topics …');
+    if (!this.topics) return this.app.waiting(t('Loading the topics …'));
     const shown = this.shown();
     return h('main', { class: 'list-place' },
-      h('h1', null, 'Topics', h('small', null,
-        `${shown.length}${this.wanted ? ` of ${this.topics.length}` : ''}`)),
+      h('h1', null, this.title, h('small', null,
+        this.wanted ? t('{} of {}', shown.length, this.topics.length) : `${shown.length}`)),
       this.tools(),
       this.isCreating && this.form(),
-      shown.length === 0 ? h('p', { class: 'soft' }, this.wanted ? 'No topic matches.'
-        : 'No topics yet.')
-        : this.list.view('Topics', columns, shown, (topic) => [
-          h('a', { href: path('t', topic.name) }, topic.name), number(topic.partitions),
+      shown.length === 0 ? h('p', { class: 'soft' }, this.wanted ? t('No topic matches.')
+        : t('No topics yet.'))
+        : this.list.view(this.title, columns(), shown, (topic) => [
+          h('a', { href: path('t', topic.name), translate: 'no' }, topic.name), number(topic.partitions),
           number(topic.replication_factor), known(topic.records, number), known(topic.size_bytes, sizeText)]));
   }
 
   tools() {
     const internal = this.topics.filter((topic) => topic.internal).length;
     return h('div', { class: 'tools' },
-      h('input', { type: 'search', placeholder: 'Name', 'aria-label': 'Find topics by name',
+      h('input', { type: 'search', placeholder: t('Name'), 'aria-label': t('Find topics by name'),
                    value: this.wanted, oninput: (event) => this.set({ wanted: event.target.value }) }),
       internal > 0 && h('label', null, h('input', {
         type: 'checkbox', checked: this.showsInternal,
         onchange: (event) => this.set({ showsInternal: event.target.checked }),
-      }), ` ${internal} internal`),
+      }), ` ${t('{} internal', internal)}`),
       !this.app.console.read_only && h('button', {
         class: 'plain aside', 'aria-expanded': `${this.isCreating}`,
         onclick: () => this.set({ isCreating: !this.isCreating }),
-      }, 'Create a topic'));
+      }, t('Create a topic')));
   }
 
   form() {
     const field = (name, title, more) => h('label', null, `${title} `, h('input', { name, ...more }));
     return h('form', { class: 'box', onsubmit: (event) => this.create(event) },
-      field('name', 'Name', { required: true, pattern: '[a-zA-Z0-9._\\-]+', maxlength: 249,
-                              title: 'Letters, digits, dot, underscore and hyphen' }),
-      field('partitions', 'Partitions', { type: 'number', min: 1, max: 1000, value: '1' }),
-      field('replicas', 'Replication factor', { type: 'number', min: 1, max: 9, value: '1' }),
-      h('button', { class: 'plain strong' }, 'Create'));
+      field('name', t('Name'), { required: true, pattern: '[a-zA-Z0-9._\\-]+', maxlength: 249,
+                              title: t('Letters, digits, dot, underscore and hyphen') }),
+      field('partitions', t('Partitions'), { type: 'number', min: 1, max: 1000, value: '1' }),
+      field('replicas', t('Replication factor'), { type: 'number', min: 1, max: 9, value: '1' }),
+      h('button', { class: 'plain strong' }, t('Create')));
   }
 }

@@ -2,8 +2,8 @@
 // back holds the page still at that moment, /#t1797517004212772, while the recording goes on behind it.
 import { ApiError } from '../api.mjs';
 import { Follower } from '../follower.mjs';
+import { plural, t } from '../labels.mjs';
 import { placeOf } from '../model/messages.mjs';
-import { count } from '../model/text.mjs';
 import { Player, recordingView, timeInHash } from '../player.mjs';
 import { LiveTimeline } from '../quorum/live_timeline.mjs';
 import { h, styled } from '../view.mjs';
@@ -22,7 +22,6 @@ const nothingRecorded = ({ labs }) => h('main', { class: 'welcome' },
 export default class WirePlace {
   constructor(app) {
     this.app = app;
-    this.title = 'Wire';
     this.layout = 'of-recording';
     this.player = new Player(app.redraw, (beat) => this.sought(beat));
     this.follows = !timeInHash();
@@ -32,7 +31,11 @@ export default class WirePlace {
     this.follower = new Follower(app, (added) => this.changed(added));
   }
 
+  get title() { return t('Wire'); }
+
   close() {
+    this.isClosed = true;
+    this.start?.close();
     this.follower.stop();
     this.player.quorum?.close();
   }
@@ -130,14 +133,13 @@ export default class WirePlace {
   about() {
     const { live, skipped, isConnected } = this.follower;
     const dropped = live.dropped + skipped;
-    const word = !isConnected ? '○ not connected' : this.follows ? '● live' : '‖ held';
+    const word = !isConnected ? `○ ${t('not connected')}` : this.follows ? `● ${t('live')}` : `‖ ${t('held')}`;
     return [h('b', { role: 'status' }, word),
             this.waiting > 0 && h('button', { class: 'link', onclick: () => this.follow() },
-                                  `${count(this.waiting, 'new event')}: go to the end`),
-            dropped > 0 && `${count(dropped, 'event')} not shown`];
+                                  plural('{} new event: go to the end', '{} new events: go to the end', this.waiting)),
+            dropped > 0 && plural('{} event not shown', '{} events not shown', dropped)];
   }
 
-  get labels() { return this.isAtStart ? this.start?.labels : undefined; }
   // Who has begun the first steps stays with them.
   get isAtStart() { return !this.player.beat || Boolean(this.start?.isBegun); }
 
@@ -145,13 +147,16 @@ export default class WirePlace {
 
   view() {
     const { console, diagnoses } = this.app;
-    if (!this.isAtStart) return recordingView(this.player, undefined, { ...console, diagnoses });
-    const { live } = this.app.console;
-    if (live !== false && this.follower.early) return this.app.waiting('Connecting to the recording …');
+    if (!this.isAtStart) {
+      this.start?.close();
+      return recordingView(this.player, undefined, { ...console, diagnoses });
+    }
+    const isUnrecorded = console.live === false;
+    if (!isUnrecorded && this.follower.early) return this.app.waiting(t('Connecting to the recording …'));
     this.isLoading ||= styled(import('./start.mjs')).then(({ default: StartPlace }) => {
-      this.start = new StartPlace(this.app);
+      if (!this.isClosed) this.start = new StartPlace(this.app);
       this.app.redraw();
     });
-    return this.start && (live === false ? nothingRecorded(console) : this.start.view());
+    return this.start && (isUnrecorded ? nothingRecorded(console) : this.start.view());
   }
 }

@@ -28,7 +28,8 @@ export function quorumAtCursor({ run, beat, beats, quorum }, state) {
   const isAtEnd = run.isLive && beat === beats.at(-1);
   const own = timeline?.steps.find(({ time_us: time }) => time === beat.time);
   const step = isAtEnd ? undefined : (own ?? timeline?.steps.findLast(({ time_us: time }) => time <= beat.settled));
-  const picture = isAtEnd ? timeline?.now : step?.picture;
+  const now = timeline?.now && { ...timeline.now, time_us: Math.max(timeline.now.time_us, timeline.clock_us ?? 0) };
+  const picture = isAtEnd ? now : step?.picture;
   if (picture ? picture.voters.length < 2 : run.controllers < 2) return undefined;
   return h(
     'section',

@@ -1,9 +1,16 @@
 // What the words in the picture of the quorum mean.
 import { t } from '../labels.mjs';
+import { termOf } from '../model/quorum.mjs';
 import { h } from '../view.mjs';
+
+export const meaningOfEpoch = () =>
+  t(
+    'The number of an election, and of the term that follows it. It has at most one leader, and each voter has one vote in it. A node ignores a leader of an earlier epoch.',
+  );
 
 /** @type {() => Record<string, string>} */
 const meanings = () => ({
+  epoch: meaningOfEpoch(),
   leader: t('The active controller. It writes the metadata log. Partitions have their own leaders.'),
   follower: t("A voter that copies the leader's log."),
   prospective: t('A voter that asks whether the others would vote for it (a pre-vote), before it starts an election.'),
@@ -30,6 +37,6 @@ export const legend = () => [
   h(
     'dl',
     { id: 'quorum-legend', popover: true },
-    Object.entries(meanings()).map(([word, meaning]) => [h('dt', null, word), h('dd', null, meaning)]),
+    Object.entries(meanings()).map(([word, meaning]) => [h('dt', null, termOf(word)), h('dd', null, meaning)]),
   ),
 ];

@@ -20,6 +20,8 @@ export class LiveTimeline {
   steps = [];
   /** @type {number | null} the time of the step at the cursor; null: the present */
   cursor = null;
+  clock_us = 0; // of the console, at its last response
+  settled_us = 0; // the steps before that time are final
   from_us = 0; // the cursor stays in the steps after that time
   /** @type {Promise<unknown>} */
   queue = Promise.resolve();
@@ -38,8 +40,11 @@ export class LiveTimeline {
   }
 
   async load() {
-    const from = Math.max((this.now?.time_us ?? 0) - unsettled_us, 0);
-    const { now, steps } = await get(`/api/quorum?from=${from}`);
+    const from = this.settled_us;
+    this.settled_us = 0; // after a failure, another console may respond
+    const { now, steps, clock_us: clock = 0 } = await get(`/api/quorum?from=${from}`);
+    this.settled_us = Math.max((now?.time_us ?? 0) - unsettled_us, 0);
+    this.clock_us = clock;
     this.steps = [...this.steps.filter(({ time_us: time }) => time < from), ...steps].slice(-steps_max);
     this.now = now;
     this.app.redraw();
@@ -84,11 +89,13 @@ export class LiveTimeline {
       h('button', { key: words, class: 'plain', 'aria-disabled': `${isOff}`, onclick: () => isOff || act() }, words);
     return h(
       'div',
-      { class: 'quorum-controls', role: 'group', 'aria-label': 'Steps of the quorum' },
+      { class: 'quorum-controls', role: 'group', 'aria-label': t('Steps of the quorum') },
       h(
         'span',
         { class: step ? 'past' : 'soft' },
-        step ? t('step {} of {}, at {}', shown.indexOf(step) + 1, shown.length, clock(step.time_us / 1000)) : '● live',
+        step
+          ? t('step {} of {}, at {}', shown.indexOf(step) + 1, shown.length, clock(step.time_us / 1000))
+          : `● ${t('live')}`,
       ),
       button(t('Replay the election'), !election, () => this.seek(election)),
       button(t('← Back'), step === shown[0], () => this.move(-1)),
@@ -108,7 +115,7 @@ export class LiveTimeline {
     };
     return h(
       'ol',
-      { class: 'quorum-steps', 'aria-label': 'What happened', drawn: reveal },
+      { class: 'quorum-steps', 'aria-label': t('What happened'), drawn: reveal },
       shown.map((each) =>
         h(
           'li',

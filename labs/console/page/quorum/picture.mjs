@@ -1,5 +1,6 @@
 // The picture of the quorum: one row for each node, with its role, its vote and its metadata log.
-import { isGone, listed, majorityOf, roleOf, titleOf, troubleOf, voteOf, wordsOf } from '../model/quorum.mjs';
+import { t, translated } from '../labels.mjs';
+import { isGone, listed, majorityOf, roleOf, termOf, titleOf, troubleOf, voteOf, wordsOf } from '../model/quorum.mjs';
 import { columnsOf, isOpenDecision, piecesOf, placeOf } from '../model/quorum_columns.mjs';
 import { offsets } from '../model/text.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
@@ -18,12 +19,12 @@ import { legend, meaningOfRecords, meaningOfRole } from './legend.mjs';
 
 /** @type {(part: Span, picture: Picture) => string} */
 function detailOf(part, { nodes, voters }) {
-  if (part.state === 'removed') return '✕ never committed';
-  if (part.epoch === null) return part.state === 'committed' ? 'committed' : 'not committed';
-  if (!isOpenDecision(part)) return `epoch ${part.epoch}`;
+  if (part.state === 'removed') return `✕ ${t('never committed')}`;
+  if (part.epoch === null) return termOf(part.state);
+  if (!isOpenDecision(part)) return t('epoch {}', part.epoch);
   const isSame = (/** @type {Span} */ other) => other.from === part.from && other.epoch === part.epoch;
   const holders = nodes.filter(({ id, log }) => voters.includes(id) && log.some(isSame));
-  return `epoch ${part.epoch} · on ${holders.length} of ${voters.length}`;
+  return t('epoch {} · on {} of {}', part.epoch, holders.length, voters.length);
 }
 
 /** @type {(part: Span, node: Member, picture: Picture, columns: Column[]) => unknown} */
@@ -38,7 +39,7 @@ function cell(part, node, picture, columns) {
     'div',
     {
       class: `records ${kind} ${state} ${(epoch ?? 1) % 2 === 0 ? 'even' : ''}`,
-      title: `Offset ${offsets(from, to)}: ${words}, ${state}. ${meaningOfRecords(part)}`.trim(),
+      title: `${t('Offset {}', offsets(from, to))}: ${words}, ${termOf(state)}. ${meaningOfRecords(part)}`.trim(),
       style: { 'grid-column': `${place[0] + 1} / ${place[1] + 2}`, 'grid-row': isReplaced ? 2 : 1 },
     },
     h(state === 'removed' ? 's' : 'span', null, words),
@@ -54,7 +55,7 @@ const committedColumns = ({ high_watermark: committed }, columns) =>
 
 /** @type {(node: Member, picture: Picture, columns: Column[]) => unknown} */
 function logOf(node, picture, columns) {
-  if (node.log.length === 0 && node.recorded_us === null) return h('div', { class: 'log soft' }, 'log unknown');
+  if (node.log.length === 0 && node.recorded_us === null) return h('div', { class: 'log soft' }, t('log unknown'));
   const pieces = node.log.flatMap((part) => piecesOf(part, columns));
   const places = pieces.map((part) => placeOf(part, columns));
   const end = Math.max(node.log_end, ...node.log.map(({ to }) => to)); // with the removed records
@@ -88,7 +89,7 @@ function row(node, picture, columns, { step, aside }) {
   const kinds = [role, trouble && 'apart', gone && 'dead', step?.node === id && 'acts'];
   return h(
     'section',
-    { key: id, class: `member ${kinds.filter(Boolean).join(' ')}`, 'aria-label': `Node ${id}` },
+    { key: id, class: `member ${kinds.filter(Boolean).join(' ')}`, 'aria-label': t('Node {}', id) },
     arrowAt(id, step),
     h('b', { class: `id ${picture.voters.includes(id) ? '' : 'observer'}` }, id),
     h(
@@ -107,7 +108,7 @@ function row(node, picture, columns, { step, aside }) {
 function watermarkLabel(picture, columns) {
   const count = committedColumns(picture, columns);
   const left = columns.slice(0, count).reduce((sum, { width }) => sum + width, 0);
-  const words = `committed: high watermark ${picture.high_watermark}`;
+  const words = t('committed: high watermark {}', picture.high_watermark);
   const fitsLeft = left > words.length * 6.5;
   return h(
     'div',
@@ -138,7 +139,7 @@ export function quorumPicture(picture, options = {}) {
     h(
       'div',
       { class: 'scale' },
-      h('span', { class: 'caption' }, legend(), columns.length > 0 && 'metadata log, offset'),
+      h('span', { class: 'caption' }, legend(), columns.length > 0 && t('metadata log, offset')),
       h(
         'div',
         { class: 'log', drawn: measured('metadata log') },
@@ -151,9 +152,9 @@ export function quorumPicture(picture, options = {}) {
       { class: 'scale' },
       h(
         'span',
-        { class: 'caption', title: voters.length > 0 && `Voters: ${listed(voters)}` },
-        voters.length > 0 && `majority: ${majorityOf(picture)} of ${voters.length}`,
-        hasOpen && ' · dashed: not committed',
+        { class: 'caption', title: voters.length > 0 && t('Voters: {}', listed(voters)) },
+        voters.length > 0 && t('majority: {} of {}', majorityOf(picture), voters.length),
+        hasOpen && ` · ${t('dashed: not committed')}`,
       ),
       watermarkLabel(picture, columns),
     ),
@@ -161,8 +162,8 @@ export function quorumPicture(picture, options = {}) {
 }
 
 /** @type {(step: Step) => unknown[]} */
-export const sentenceOf = ({ kind, text, why }) => [
-  h('b', { class: kind === 'resign' || kind === 'truncate' ? 'bad' : '' }, `${text}.`),
+export const sentenceOf = ({ kind, text, why, text_phrase: textPhrase, why_phrase: whyPhrase }) => [
+  h('b', { class: kind === 'resign' || kind === 'truncate' ? 'bad' : '' }, `${translated(textPhrase ?? text)}.`),
   ' ',
-  h('span', { class: 'soft' }, why),
+  h('span', { class: 'soft' }, translated(whyPhrase ?? why)),
 ];

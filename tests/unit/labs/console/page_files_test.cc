@@ -33,7 +33,8 @@ TEST_F(ConsolePageFiles, EveryPlaceIsTheSamePage) {
 }
 
 TEST_F(ConsolePageFiles, AnUnknownPlaceIsNotFound) {
-  for (const char* place : {"/any", "/labs/01", "/lab", "/run", "/cluster/1", "/t/a/0/1/more"}) {
+  for (const char* place : {"/any", "/labs/01", "/lab", "/run", "/cluster/1", "/t/a/0/1/more",
+                            "/notes"}) {
     EXPECT_EQ(open(place).status, 404) << place;
   }
 }

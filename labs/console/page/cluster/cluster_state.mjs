@@ -1,0 +1,84 @@
+// ClusterState: the newest response of /api/cluster. Each page that says whether a node runs takes it from here.
+import { get } from '../api.mjs';
+import { layoutOf, statesOf, withConditions } from '../model/node_states.mjs';
+import { Refresh } from '../refresh.mjs';
+import { Layout } from './layout.mjs';
+
+/**
+ * @typedef {import('../model/cluster.mjs').Cluster} Cluster
+ * @typedef {import('../model/quorum.mjs').Picture} Picture
+ * @typedef {{ every_ms?: number, query?: () => string[][], received?: (cluster: Cluster) => void }} Options
+ */
+
+export class ClusterState {
+  /** @type {Cluster | undefined} */
+  cluster;
+  /** @type {{ status?: number } | undefined} why the newest request failed */
+  failure;
+  time = 0; // of `cluster`
+  asked = 0;
+  taken = 0;
+
+  /**
+   * @param {import('../place.mjs').App} app
+   * @param {Options} options
+   */
+  constructor(app, options = {}) {
+    this.app = app;
+    this.options = options;
+    this.layouts = new Layout(app);
+    this.refresh = new Refresh(app, () => this.load(), options.every_ms);
+  }
+
+  close() {
+    this.refresh.stop();
+  }
+
+  async load() {
+    if (this.layouts.wanted) return;
+    const turn = ++this.asked;
+    const query = new URLSearchParams(this.options.query?.());
+    const { cluster, failure } = await get(`/api/cluster?${query}`).then(
+      (response) => ({ cluster: response, failure: undefined }),
+      (error) => ({ cluster: undefined, failure: error }),
+    );
+    if (turn < this.taken) return; // a later request has returned first
+    const wasConsoleDown = this.failure?.status === 0;
+    Object.assign(this, { failure, taken: turn });
+    if (failure) throw failure;
+    // ./lab switch in a terminal replaces the cluster, and then the console.
+    const isReplaced = wasConsoleDown || (this.cluster && cluster.cluster_id !== this.cluster.cluster_id);
+    Object.assign(this, { cluster, time: Date.now() });
+    this.options.received?.(cluster);
+    this.app.redraw();
+    if (isReplaced) await this.app.inform();
+  }
+
+  get isLoaded() {
+    return Boolean(this.cluster ?? this.failure) && this.app.console.cluster !== undefined;
+  }
+
+  // Whether this page can kill and restart the nodes.
+  get canControl() {
+    return Boolean(this.cluster?.commands) && !this.app.console.read_only;
+  }
+
+  get nodes() {
+    return this.cluster ? statesOf(this.cluster, this.failure?.status === 503) : [];
+  }
+
+  get layout() {
+    return layoutOf(this.nodes, this.app.console.bootstrap?.split(',').length ?? 0);
+  }
+
+  /**
+   * The picture with what is known about its nodes now. While no leader responds, a node's silence
+   * is measured by the clock, because all recordings may have ended.
+   * @type {(picture: Picture, clock_us?: number) => Picture}
+   */
+  present(picture, clock_us = 0) {
+    const hasLeader = this.cluster?.quorum && !this.failure;
+    const aged = hasLeader ? picture : { ...picture, time_us: Math.max(picture.time_us, clock_us) };
+    return this.cluster ? withConditions(aged, this.nodes, this.cluster.links) : aged;
+  }
+}

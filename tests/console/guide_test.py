@@ -1,0 +1,79 @@
+"""The guide beside the nodes of the compose files, with chosen answers. The console cannot act on those nodes."""
+
+import pytest
+from cluster_answers import cluster, node
+from experiment_page import button
+from playwright.sync_api import expect
+
+TALLY = {
+    **dict.fromkeys(["waiting", "refused", "lost", "repeated", "read", "unread"], 0),
+    **{"state": "ordering", "topic": "orders", "acks": "1", "replicas": 2, "min_in_sync": 1, "problem": ""},
+    **{"acknowledged": 200, "leader": 1},
+}
+
+
+def two_brokers(dead=None, has_controller=True):
+    brokers = [node(number, host=f"kafka{number}") for number in (1, 2) if number != dead]
+    answer = cluster(*brokers, commands=False, links=[])
+    answer["absent"] = [node(dead, host=f"kafka{dead}", state=None, answers=False, fenced=True)] if dead else []
+    answer["quorum"] |= {"leader": 3, "voters": [{"id": 3, "host": "controller", "port": 9093}]}
+    return answer if has_controller else answer | {"quorum": None, "last_quorum": answer["quorum"]}
+
+
+@pytest.fixture
+def guide(console):
+    """At the step that kills the leader."""
+    console.answers["/api/console"] |= {"labs": False, "bootstrap": "kafka1:9092,kafka2:9092"}
+    console.answers["/api/cluster"] = two_brokers()
+
+    def start(_):
+        console.answers["/api/customers"] = TALLY
+        return TALLY
+
+    console.answers["/api/customers/start"] = start
+    console.open("/cluster")
+    made = console.page.get_by_role("region", name="Experiment")
+    for name in ("Start the experiment", "Skip the question", "Send orders with acks=1"):
+        button(made, name).click()
+    expect(made.locator("pre")).to_have_text("docker kill kafka1")
+    return made
+
+
+def test_the_guide_shows_each_command_and_waits_for_its_effect(console, guide):
+    console.answers["/api/cluster"] = two_brokers(dead=1)
+    expect(guide).to_contain_text("The follower takes over")
+    console.answers["/api/customers"] = TALLY | {"leader": 2, "acknowledged": 300, "lost": 21}
+    expect(guide.locator("pre")).to_have_text("docker start kafka1")
+    console.page.reload()
+    expect(guide.locator("pre")).to_have_text("docker start kafka1")
+
+    def stop(_):
+        console.answers["/api/customers"] |= {"state": "finished"}
+        return console.answers["/api/customers"]
+
+    console.answers |= {"/api/cluster": two_brokers(), "/api/customers/stop": stop}
+    button(guide, "Stop and count").click()
+    expect(guide).to_contain_text("the cluster lost 21 acknowledged orders")
+    assert [path for path, _ in console.asked_with("POST")] == ["/api/customers/start", "/api/customers/stop"]
+
+
+def test_killing_the_follower_interrupts_the_round(console, guide):
+    console.answers["/api/cluster"] = two_brokers(dead=2)
+    expect(guide).to_contain_text("Node 2 does not respond. The round did not plan that")
+    button(guide, "Repeat the round").click()
+    expect(guide.locator("pre")).to_have_text("docker start kafka2")
+    console.answers["/api/cluster"] = two_brokers()
+    expect(button(guide, "Send orders with acks=1")).to_be_visible()
+
+
+def test_the_round_waits_for_a_dead_controller(console, guide):
+    console.answers["/api/cluster"] = two_brokers(has_controller=False)
+    expect(guide.locator("pre")).to_have_text("docker start controller")
+    console.answers["/api/cluster"] = two_brokers()
+    expect(guide.locator("pre")).to_have_text("docker kill kafka1")
+
+
+@pytest.mark.parametrize("tally", [{"state": "none"}, TALLY | {"state": "finished"}, TALLY | {"topic": "other"}])
+def test_customers_that_stop_elsewhere_interrupt_the_round(console, guide, tally):
+    console.answers["/api/customers"] = tally
+    expect(guide).to_contain_text("This round's customers have stopped")

@@ -1,0 +1,72 @@
+"""A Russian reader finds no English label. This finds the texts that bypass the catalog."""
+
+import re
+
+import pytest
+from experiment_page import SLOW, button, picture
+from playwright.sync_api import expect
+from real_console import lab_command, three_nodes
+
+from support.consoles import Requests
+
+# Commands, names from the cluster, and the terminal's lines are marked as such.
+TEXTS = """() => {
+  const skipped = 'code, pre, kbd, noscript, option[lang], [translate=no], body [lang=en]';
+  return [...document.querySelectorAll('body *')].filter((element) => !element.closest(skipped)).flatMap((element) => [
+    ...[...element.childNodes].filter(({ nodeType }) => nodeType === Node.TEXT_NODE).map(({ data }) => data),
+    ...['title', 'aria-label', 'placeholder'].map((name) => element.getAttribute(name) ?? ''),
+  ]).concat(document.title);
+}"""
+# Names, and the terms that the Russian glossary keeps.
+NAMES = re.compile(
+    r"\./lab [\w -]+|Hello, Kafka|high watermark|\w+-(orders|receipts)[\w-]*|acks(=\w+)?|pre-vote|no-ops?|(un)?fence"
+    r"|\b(heartbeat|kraftlab|Apache|Kafka|Python|Java|Go|ACL|ISR|ID|Fetch|all|packing|hello|__consumer_offsets|customers|shop)\b"
+    r"|\b(Produce|JSON|Hex|null|classic|range|Stable|Empty|\w+Rebalance|consumer-\w[\w-]*)\b|[\w.]+(\.id|=[\w-]+)",
+    re.I,
+)
+
+
+def assert_russian(page, name):
+    picture(page, f"ru-{name}")
+    assert sorted({text for text in page.evaluate(TEXTS) if re.search("[A-Za-z]{2}", NAMES.sub("", text))}) == []
+
+
+@pytest.mark.timeout(600)
+def test_the_pages_have_no_english_label(tmp_path, new_page):
+    page = new_page(locale="en-US")
+    with three_nodes(tmp_path) as console:
+        page.goto(f"{console.address}/start")
+        page.get_by_label("Language of the texts").select_option("ru")
+        button(page, "Отправить").click()
+        expect(page.get_by_role("listitem").filter(has_text="смещение 0")).to_be_visible()
+        assert_russian(page, "start")
+        page.get_by_role("link", name="Выбрать эксперимент").click()
+        expect(page.get_by_role("link", name="Отказ лидера")).to_be_visible()
+        assert_russian(page, "experiments")
+
+        page.get_by_role("link", name="Как группа делит работу").click()
+        for name in ("Начать эксперимент", "Пропустить вопрос", "Запустить три консьюмера"):
+            button(page, name).click()
+        expect(button(page, "Добавить консьюмер D")).to_be_visible(**SLOW)
+        assert_russian(page, "groups")
+        Requests(console.address).json("POST", "/api/experiment/kill", {"consumer": "B"})
+        expect(page.get_by_role("main")).to_contain_text("Консьюмер B остановлен")
+        assert_russian(page, "interrupted")
+        group = Requests(console.address).json("GET", "/api/experiment")["groups"][0]["id"]
+        for address, words in [("t", "hello"), ("t/hello", "Смещение"), ("groups", group), (f"groups/{group}", "Хост")]:
+            page.goto(f"{console.address}/{address}")
+            expect(page.get_by_role("main")).to_contain_text(words)
+            assert_russian(page, address.replace("/", "-"))
+        Requests(console.address).json("POST", "/api/experiment/finish", {})
+
+        page.goto(f"{console.address}/cluster?experiment")
+        button(page, "Запустить покупателей").click()
+        button(page, "Остановить покупателей").click()
+        expect(page.get_by_role("region", name="Покупатели")).to_contain_text("прочитал каждый", **SLOW)
+        lab_command(tmp_path, "cluster", "kill", 1)
+        expect(page.get_by_role("region", name="Узел 1")).to_contain_text("не работает")
+        assert_russian(page, "cluster")
+
+        page.goto(f"{console.address}/quorum")
+        expect(page.get_by_role("list", name="Что произошло")).to_contain_text("голосует за узел")
+        assert_russian(page, "quorum")
