@@ -76,7 +76,8 @@ class App {
       this.diagnoses.counter(),
       h('nav', { key: 'pages', 'aria-label': t('Pages') }, links('learning', 'first'), h('span', { class: 'between-tabs' }), links('looking'),
         menu('more-pages', { sign: `${chosen?.name ?? t('More')} ▾`, class: chosen ? 'chosen' : '' }, links('more'))),
-      languages && !this.place?.languageChoice && languageMenu(languages, shownLanguage(), (code) => this.setLanguage(code)),
+      languages && this.place && !this.place.languageChoice &&
+        languageMenu(languages, shownLanguage(), (code) => this.setLanguage(code)),
       h('button', { key: 'theme', class: 'theme', title: t('Light or dark (d)'), onclick: switchTheme,
                     'aria-label': t('Switch between light and dark') }, '◐'));
   }

@@ -31,7 +31,11 @@ export function onward(lab) {
   return [
     lab.short &&
       !short &&
-      h('a', { class: 'plain', href: '/cluster' }, t('The short path ends here. Now kill a leader yourself')),
+      h(
+        'a',
+        { class: 'plain', href: '/cluster?experiment' },
+        t('The short path ends here. Now kill a leader yourself'),
+      ),
     next && way(next, t('Go on: {}', next.title), false),
     short && short.id !== next?.id && way(short, t('On the short path: {}', short.title), true),
     h('a', { class: 'plain', href: `/lab/${id}/solutions` }, t('Compare with the solutions')),
