@@ -64,7 +64,7 @@ def test_three_nodes_of_ours_lose_the_active_controller(tmp_path, limit):
 def test_a_clean_stop_is_not_felt(tmp_path, limit):
     with Cluster(tmp_path, {i: combined(Kraftlab) for i in (1, 2, 3)}, dynamic=True) as cluster:
         create_topic(cluster.bootstrap, "numbers", replicas=3)
-        with Traffic(cluster.bootstrap, "numbers") as traffic:
+        with Traffic(cluster.bootstrap, "numbers", wakes_client=True) as traffic:
             for _ in range(2):
                 leader = partition_of(cluster, "numbers").leader
                 assert cluster[leader].stop() == 0

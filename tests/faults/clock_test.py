@@ -30,6 +30,12 @@ class WithItsOwnDate(Kraftlab):
                 "FAKETIME_FORCE_MONOTONIC_FIX=0",  # else waits with a time limit end too early
                 f"FAKETIME_TIMESTAMP_FILE={self.folder / 'clock'}", *super().start_command()]
 
+    def kill(self):
+        pid = self.process.pid
+        super().kill()
+        for name in ("faketime_shm", "sem.faketime_sem"):  # libfaketime removes them only at an exit
+            pathlib.Path(f"/dev/shm/{name}_{pid}").unlink(missing_ok=True)
+
 
 class Member:
     """A consumer of the group; it keeps what it read last and how often it lost its partitions."""

@@ -8,7 +8,7 @@ use_tmpfs() {
   local parent=${KRAFTLAB_TEST_TMPFS:-/dev/shm} needed_kb=$((4 << 20)) free_kb memory_kb
   free_kb=$(df -Pk "$parent" 2>/dev/null | awk 'NR == 2 { print $4 }')
   memory_kb=$(awk '/^MemAvailable:/ { print $2 }' /proc/meminfo)
-  if ((free_kb >= needed_kb && memory_kb >= 2 * needed_kb)) && data_folder=$(mktemp -d "$parent/tests.XXXXXX"); then
+  if ((free_kb >= needed_kb && memory_kb >= 2 * needed_kb)) && data_folder=$(mktemp -d "$parent/tests-XXXXXX"); then
     trap remove_data_folder EXIT
     if cp /bin/sh "$data_folder/sh" && "$data_folder/sh" -c : 2>/dev/null && rm "$data_folder/sh"; then
       chmod 755 "$data_folder"

@@ -31,7 +31,10 @@ def create_topic(bootstrap, name, partitions=1, replicas=1, assignment=None, **c
 class Traffic:
     """Numbers its records; one at a time is on its way, so that their order is their sending."""
 
-    def __init__(self, bootstrap, topic, partition=0, pause=0.002):
+    def __init__(self, bootstrap, topic, partition=0, pause=0.002, wakes_client=False):
+        """A record that librdkafka retries after its partition has moved does not wake the new leader's thread,
+        which sleeps for up to a second. With `wakes_client`, the gaps do not include that second."""
+        self.wakes_client = wakes_client
         self.bootstrap, self.topic, self.partition, self.pause = bootstrap, topic, partition, pause
         self.acknowledged = []   # (number, seconds)
         self.errors = []
@@ -51,14 +54,15 @@ class Traffic:
         producer = Producer({"bootstrap.servers": self.bootstrap, "acks": "all", "enable.idempotence": True,
                              "linger.ms": 0, "retry.backoff.ms": 10, "reconnect.backoff.ms": 10,
                              "reconnect.backoff.max.ms": 100, "topic.metadata.refresh.fast.interval.ms": 20,
-                             "delivery.timeout.ms": 60000, **QUIET})
+                             "delivery.timeout.ms": 60000, "enable.sparse.connections": not self.wakes_client, **QUIET})
+        wait = producer.flush if self.wakes_client else producer.poll  # flush wakes each connected thread
         number = 0
         while not self.stopping.is_set():
             done = []
             producer.produce(self.topic, str(number).encode(), partition=self.partition,
                              on_delivery=lambda error, _: done.append(error))
             while not done:
-                producer.poll(0.1)
+                wait(0.1)
             if done[0] is None:
                 self.acknowledged.append((number, time.monotonic()))
             else:
