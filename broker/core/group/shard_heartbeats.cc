@@ -36,6 +36,8 @@ void GroupShard::decide_for(const std::string& group_id, Decision decision, Grou
   if (!decision.records.empty()) {
     decision.purpose.decided_for = group_id;
     deciding_.try_emplace(group_id);
+  } else if (Entry* group = entry(group_id)) {
+    queue_wake(*group);  // with a lower session timeout, a heartbeat brings its deadline forward
   }
   append(std::move(decision), out);
 }

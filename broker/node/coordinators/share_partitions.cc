@@ -95,6 +95,9 @@ void SharePartitions::acknowledge(const ShareMemberKey& member, const TopicIdPar
       share == nullptr ? fail(ErrorCode::InvalidRecordState, "The partition's leader has changed.")
                        : share->acknowledge(member.member_id, ranges, node_.now_ms(),
                                             settings_of(member.group_id));
+  if (outcome) {
+    arm(entry);  // with a lower lock duration, a renewed lock ends sooner
+  }
   if (!outcome || !share->has_unstored_changes()) {
     return done(outcome);
   }

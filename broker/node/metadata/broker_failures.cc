@@ -119,7 +119,11 @@ void BrokerFailures::probe(const HostPort& at, size_t attempt, std::function<boo
                    }
                    peers_.probe(at.host, static_cast<uint16_t>(at.port), probe_timeout_ms,
                                 [this, at, attempt, suspect, dead](bool accepted) {
-                                  accepted ? probe(at, attempt + 1, suspect, dead) : dead();
+                                  if (accepted) {
+                                    probe(at, attempt + 1, suspect, dead);
+                                  } else if (node_.config().kraftlab_fast_failover_enable) {
+                                    dead();
+                                  }
                                 });
                  });
 }
