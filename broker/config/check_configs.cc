@@ -8,6 +8,7 @@
 #include "broker/base/text.h"
 #include "broker/config/broker_config_checks.h"
 #include "broker/config/config_table.h"
+#include "broker/config/topic_config.h"
 
 namespace kafka {
 namespace {
@@ -138,7 +139,10 @@ Result<> check_dynamic_names(const ConfigMap& values, bool cluster_wide) {
 Result<> check_thread_counts(const BrokerConfig& before, const BrokerConfig& after) {
   for (std::string_view name :
        {"num.io.threads", "num.network.threads", "num.replica.fetchers", "background.threads",
-        "num.recovery.threads.per.data.dir", "log.cleaner.threads"}) {
+        "num.recovery.threads.per.data.dir", "log.cleaner.threads", "remote.log.reader.threads",
+        "remote.log.manager.copier.thread.pool.size",
+        "remote.log.manager.expiration.thread.pool.size",
+        "remote.log.manager.follower.thread.pool.size"}) {
     int64_t old_count = to_int(*before.text(name));
     int64_t new_count = to_int(*after.text(name));
     if (new_count == old_count) {
@@ -155,6 +159,24 @@ Result<> check_thread_counts(const BrokerConfig& before, const BrokerConfig& aft
           fmt::format("Dynamic thread count update validation failed for {}={}, value "
                       "should not be greater than double the current value {}",
                       name, new_count, old_count));
+    }
+  }
+  return {};
+}
+
+// Apache Kafka checks this without tiered storage, too. -1 is unlimited; -2 is the same as `whole`.
+Result<> check_local_retention(const BrokerConfig& before, const BrokerConfig& after) {
+  for (std::string_view unit : {"ms", "bytes"}) {
+    const auto limits = [&](const BrokerConfig& config) {
+      return std::pair(to_int(*config.text(fmt::format("log.local.retention.{}", unit))),
+                       to_int(*topic_config_fallback(fmt::format("retention.{}", unit), config)));
+    };
+    const auto [local, whole] = limits(after);
+    if (limits(before) != limits(after) && whole >= 0 && (local == -1 || local > whole)) {
+      return refuse(fmt::format(
+          "Invalid value {} for configuration log.local.retention.{}: Value must not be -1, or "
+          "more than log.retention.{}={}",
+          local, unit, unit, whole));
     }
   }
   return {};
@@ -195,6 +217,7 @@ Result<> check_listener_changes(const BrokerConfig& before, const BrokerConfig& 
 Result<> check_reconfiguration(const BrokerConfig& before, const BrokerConfig& after) {
   TRY(check_connection_limits(before, after));
   TRY(check_listener_changes(before, after));
+  TRY(check_local_retention(before, after));
   const auto reporters = after.text("metric.reporters");
   if (reporters != before.text("metric.reporters") && reporters != "" &&
       reporters != find_broker_config("metric.reporters")->default_value) {
@@ -249,6 +272,26 @@ Result<> check_client_metrics_configs(const ConfigMap& values) {
     }
   }
   return {};
+}
+
+ConfigMap clamp_dynamic_configs(ConfigMap values, const BrokerConfig& broker) {
+  for (std::string_view family : {"consumer", "share", "streams"}) {
+    const auto name = [&](std::string_view bound) {
+      return fmt::format("group.{}.{}assignment.interval.ms", family, bound);
+    };
+    const auto set = values.find(name(""));
+    if (set == values.end() || !check_value(*find_broker_config(set->first), set->second)) {
+      continue;
+    }
+    const std::string min = *broker.text(name("min."));
+    const std::string max = *broker.text(name("max."));
+    if (to_int(set->second) < to_int(min)) {
+      set->second = min;
+    } else if (to_int(set->second) > to_int(max)) {
+      set->second = max;
+    }
+  }
+  return values;
 }
 
 Result<> check_dynamic_syntax(const ConfigMap& values, bool cluster_wide) {

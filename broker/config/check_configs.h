@@ -14,6 +14,10 @@ Result<> check_group_configs(const ConfigMap& values, const BrokerConfig& broker
 // INVALID_REQUEST for names and intervals, INVALID_CONFIG for patterns, as in Apache Kafka.
 Result<> check_client_metrics_configs(const ConfigMap& values);
 
+// Stored values may be outside this broker's bounds: another broker accepted them, or the bounds
+// changed with a restart. The nearest allowed value counts, so that all other values still apply.
+ConfigMap clamp_dynamic_configs(ConfigMap values, const BrokerConfig& broker);
+
 // INVALID_REQUEST for names and values that no running broker can take, whatever its settings are.
 Result<> check_dynamic_syntax(const ConfigMap& values, bool cluster_wide);
 

@@ -75,7 +75,10 @@ Result<> alter_logger(const ConfigAlteration& alteration, bool validate_only) {
   std::optional<LogLevel> level;
   for (const ConfigOp& op : alteration.ops) {
     if (op.name != root_logger) {
-      return fail(ErrorCode::InvalidConfig, fmt::format("Logger {} does not exist!", op.name));
+      return fail(ErrorCode::InvalidConfig,
+                  fmt::format("Logger {} does not exist! This broker has one level for all its "
+                              "lines. Set the level of the logger root",
+                              op.name));
     }
     if (op.kind == ConfigOp::Kind::Delete) {
       return refuse_resource("Removing the log level of the root logger is not allowed");

@@ -19,6 +19,7 @@
 
 #include "broker/base/loggers.h"
 #include "broker/config/broker_config_checks.h"
+#include "broker/config/check_configs.h"
 #include "broker/config/topic_config.h"
 #include "broker/core/group/coordinator.h"
 #include "broker/io/log_format.h"
@@ -51,6 +52,17 @@ bool counts_as_in_sync(const PartitionImage& partition, int32_t id) {
   return std::ranges::any_of(
       std::array{&partition.isr, &partition.eligible_leader_replicas, &partition.last_known_elr},
       [id](const std::vector<int32_t>* ids) { return std::ranges::count(*ids, id) > 0; });
+}
+
+ConfigMap within_bounds(const ConfigMap& stored, const BrokerConfig& config) {
+  ConfigMap clamped = clamp_dynamic_configs(stored, config);
+  for (const auto& [name, value] : clamped) {
+    if (value != stored.at(name)) {
+      log_warn(publisher_logger, "{}={} is outside this node's bounds, so it uses {}", name,
+               stored.at(name), value);
+    }
+  }
+  return clamped;
 }
 
 int64_t quota_rate(const BrokerConfig& config, std::string_view name) {
@@ -250,15 +262,22 @@ void NodeParts::reload_configs(const MetadataDelta& delta) {
                                         (resource.name.empty() || resource.name == own_id));
   }
   if (broker_changed) {
-    Result<BrokerConfig> changed =
-        config.with_dynamic(image.configs({ConfigResourceType::Broker, ""}),
-                            image.configs({ConfigResourceType::Broker, own_id}));
+    const auto layer = [&](const std::string& name) {
+      return within_bounds(image.configs({ConfigResourceType::Broker, name}), config);
+    };
+    Result<BrokerConfig> changed = config.with_dynamic(layer(""), layer(own_id));
     if (changed) {
       reconfigure(std::move(*changed));
     } else {
       log_error(publisher_logger, "The dynamic configuration is not applied: {}",
                 changed.error().message);
     }
+  }
+  const auto is_group = [](const ConfigResource& resource) {
+    return resource.type == ConfigResourceType::Group;
+  };
+  if (std::ranges::any_of(delta.changed_configs, is_group)) {  // a waiting ShareFetch may get records
+    replicas.for_each([](Partition& partition) { partition.note_moved(); });
   }
   const auto reload = [&](const TopicImage& topic) {
     if (TopicReplicas* known = replicas.find_topic(topic.id)) {

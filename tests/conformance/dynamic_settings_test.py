@@ -16,7 +16,7 @@ VALUES = {
     "compression.gzip.level": 5,
     "compression.type": "lz4",
     "log.cleanup.policy": "compact",
-    "log.local.retention.bytes": -1,
+    "log.local.retention.bytes": 1000,
     "log.local.retention.ms": 1000,
     "log.message.timestamp.type": "LogAppendTime",
     "max.connections.per.ip.overrides": "127.0.0.2:5",

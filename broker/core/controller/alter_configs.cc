@@ -89,7 +89,8 @@ Result<> apply_op(const ConfigResource& resource, const ConfigOp& op, ConfigMap&
 // always one value for all brokers.
 Result<> check_min_isr(const ConfigAlteration& alteration, const ConfigMap& configs,
                        const MetadataImage& image) {
-  if (image.feature_level(elr_feature) == 0) {
+  if (alteration.resource.type != ConfigResourceType::Broker ||
+      image.feature_level(elr_feature) == 0) {
     return {};
   }
   const bool cluster_wide = alteration.resource.name.empty();
@@ -119,7 +120,7 @@ Result<> check_result(const ConfigAlteration& alteration, const ConfigMap& confi
       }
       return {};
     case ConfigResourceType::Broker:
-      return check_min_isr(alteration, configs, image);
+      return {};  // the broker's own checks come before check_min_isr(), as in Apache Kafka
     case ConfigResourceType::ClientMetrics:
       return check_client_metrics_configs(configs);
     case ConfigResourceType::Group:
@@ -206,8 +207,10 @@ Decision<std::vector<Result<>>> Controller::decide_alter_configs(
       continue;
     }
     const auto configs = altered_configs(alteration, state_, config_);
-    if (!configs) {
-      decision.reply.push_back(std::unexpected(configs.error()));
+    if (const Result<> allowed = configs ? check_min_isr(alteration, *configs, state_)
+                                         : std::unexpected(configs.error());
+        !allowed) {
+      decision.reply.push_back(allowed);
       continue;
     }
     add_difference(alteration, state_.configs(alteration.resource), *configs,

@@ -55,11 +55,11 @@ bool Partition::set_role(PartitionRole role, int64_t now_ms) {
   return new_epoch;
 }
 
-// A lower min.insync.replicas commits the records that waited for more replicas, and a higher one
-// fails the requests that wait.
+// A lower min.insync.replicas commits the records that waited for more replicas. Each request that
+// waits is tried again: the new settings may fail it, or lift its throttle.
 void Partition::reconfigure(int64_t now_ms) {
   log_->set_config(topic_.log_config);
-  if (is_leader() && high_watermark_ < log_->log_end_offset()) {
+  if (is_leader()) {
     advance_high_watermark(now_ms);
     note_moved();
   }
