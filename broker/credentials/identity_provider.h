@@ -36,6 +36,10 @@ class IdentityProviders {
 
   // Until then, opening waits for a first answer and fails without one. Afterwards it never waits.
   void end_waiting() { may_wait_ = false; }
+  // Ends the requests that no settings use any more, such as those with a replaced secret.
+  void stop_unused() {
+    std::erase_if(refreshers_, [](const auto& entry) { return entry.second.use_count() == 1; });
+  }
 
  private:
   using TextSource = std::function<Result<std::string>()>;

@@ -124,6 +124,7 @@ void PeerConnection::send_token(const std::string& token) {
     } else if (*next) {
       send_token(**next);
     } else {
+      sasl_.reset();  // its login would keep a replaced source of tokens running
       const int64_t lifetime_ms = answer->session_lifetime_ms;
       login_due_ms_ = lifetime_ms > 0 ? peers_.now_ms_ + lifetime_ms / 10 * 8 : INT64_MAX;
       become_ready();

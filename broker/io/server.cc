@@ -17,8 +17,8 @@ constexpr size_t turns_per_event_max = 8;  // of connections that sent many requ
 }  // namespace
 
 void Server::set_limits(const ServerLimits& limits) {
-  look_up_new_hosts(limits.connections_by_host_max);
   limits_ = limits;
+  look_up_new_hosts();
   apply_connection_limits();
   request_memory_.set_max(limits.requests_bytes_max > 0
                               ? static_cast<size_t>(limits.requests_bytes_max)

@@ -130,8 +130,8 @@ class Server : public ConnectionOwner {
   bool find_descriptor(const Acceptor& acceptor);
   bool exceeds_quota(const Acceptor& acceptor, const std::string& host, int fd);
   Connection* least_recently_used(const std::function<bool(Connection&)>& among);
-  void close_least_recently_used();
-  void look_up_new_hosts(const ConnectionsByHost& hosts);
+  void close_excess_connections();
+  void look_up_new_hosts();
   void look_up(const std::string& host);
   void apply_connection_limits();
   ConnectionQuotas& quotas_of(bool controller_listener) {
@@ -195,7 +195,7 @@ class Server : public ConnectionOwner {
   ConnectionQuotas broker_quotas_;
   ConnectionQuotas controller_quotas_;
   Resolver resolver_;
-  std::map<std::string, std::string> address_of_host_;  // those of connections_by_host_max
+  std::map<std::string, std::string> address_of_host_;  // of overrides and of quotas
   size_t lookups_before_start_ = 0;                     // clients wait for them
   std::vector<uint64_t> answered_later_;
   std::deque<uint64_t> frames_left_;                 // connections that wait for their next turn

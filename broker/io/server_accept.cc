@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <ranges>
+#include <set>
 #include <utility>
 
 #include "broker/base/loggers.h"
@@ -19,6 +21,10 @@ namespace {
 constexpr int64_t accept_retry_ms = 100;  // after the process ran out of descriptors
 constexpr int accepts_per_event_max = 64;
 constexpr int64_t descriptors_warning_ms = 10'000;  // between two of them
+
+std::pair<int64_t, uint64_t> last_use(Connection* connection) {
+  return {connection->last_active_ms(), connection->info().id};
+}
 
 }  // namespace
 
@@ -176,9 +182,16 @@ void Server::stop_accepting() {
 
 // --- limits
 
-void Server::look_up_new_hosts(const ConnectionsByHost& hosts) {
+void Server::look_up_new_hosts() {
+  std::set<std::string> hosts;
+  for (const auto& [host, limit] : limits_.connections_by_host_max) {
+    hosts.insert(host);
+  }
+  if (quotas_ != nullptr) {
+    hosts.merge(quotas_->hosts());
+  }
   std::erase_if(address_of_host_, [&](const auto& known) { return !hosts.contains(known.first); });
-  for (const auto& [host, limit] : hosts) {
+  for (const std::string& host : hosts) {
     if (address_of_host_.contains(host)) {
       continue;
     }
@@ -199,9 +212,10 @@ void Server::look_up(const std::string& host) {
   resolver_.resolve(host, 0, [this, host, awaited](const Result<std::vector<NetAddress>>& found) {
     lookups_before_start_ -= awaited;
     if (!found) {
-      log_warn(socket_logger,
-               "An entry of max.connections.per.ip.overrides has no effect: {}. Correct the name, "
-               "or write the address",
+      log_warn(socket_logger, "{} has no effect: {}. Correct the name, or write the address",
+               limits_.connections_by_host_max.contains(host)
+                   ? "An entry of max.connections.per.ip.overrides"
+                   : "A connection_creation_rate",
                found.error().message);
     } else if (const auto wanted = address_of_host_.find(host); wanted != address_of_host_.end()) {
       const auto v4 = std::ranges::find(*found, AF_INET, &NetAddress::family);
@@ -220,6 +234,10 @@ void Server::apply_connection_limits() {
   }
   broker_quotas_.set_limits(limits);
   controller_quotas_.set_limits(limits);
+  if (quotas_ != nullptr) {
+    quotas_->set_addresses(address_of_host_);
+  }
+  close_excess_connections();
   resume_accepting();  // a limit may be higher than before
 }
 
@@ -252,9 +270,7 @@ void Server::accept(Acceptor& acceptor, int fd) {
   info.local_host = local.host;
   info.local_port = local.port;
   quotas.opened(acceptor.name, peer.host);
-  if (quotas.is_protected(acceptor.name) && quotas.is_overfull()) {
-    close_least_recently_used();
-  }
+  close_excess_connections();
   TlsRole tls = tls_role(info);
   auto connection = std::make_unique<Connection>(*this, loop_, fd, std::move(info),
                                                  limits_.request_bytes_max, std::move(tls));
@@ -305,22 +321,38 @@ bool Server::find_descriptor(const Acceptor& acceptor) {
 
 Connection* Server::least_recently_used(const std::function<bool(Connection&)>& among) {
   Connection* oldest = nullptr;
-  const auto age = [](Connection& one) { return std::pair(one.last_active_ms(), one.info().id); };
   for (const auto& [id, connection] : connections_) {
     if (!connection->is_closed() && among(*connection) &&
-        (oldest == nullptr || age(*connection) < age(*oldest))) {
+        (oldest == nullptr || last_use(connection.get()) < last_use(oldest))) {
       oldest = connection.get();
     }
   }
   return oldest;
 }
 
-void Server::close_least_recently_used() {
-  Connection* oldest = least_recently_used([this](Connection& one) {
-    return !one.info().is_controller_listener && !broker_quotas_.is_protected(one.info().listener);
-  });
-  if (oldest != nullptr) {
-    oldest->close("max.connections is reached, and the listener between brokers needs its place");
+// max.connections was lowered, or the protected listener took a place. As in Apache Kafka, the least
+// recently used connections of the other listeners are closed. A controller's connections stay:
+// without its quorum, nobody could raise the limit again.
+void Server::close_excess_connections() {
+  int32_t excess = broker_quotas_.excess();
+  if (excess == 0) {
+    return;
+  }
+  std::vector<Connection*> open;
+  for (const auto& [id, connection] : connections_) {
+    const Caller& info = connection->info();
+    if (info.is_controller_listener) {
+      continue;
+    }
+    if (connection->is_closed()) {
+      --excess;  // it counts until the work for its last request is done
+    } else if (!broker_quotas_.is_protected(info.listener)) {
+      open.push_back(connection.get());
+    }
+  }
+  std::ranges::sort(open, {}, last_use);
+  for (Connection* connection : open | std::views::take(std::max(excess, 0))) {
+    connection->close("there are more connections than max.connections allows");
   }
 }
 

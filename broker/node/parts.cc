@@ -9,6 +9,7 @@
 #include "broker/core/group/coordinator.h"
 #include "broker/core/share/state_shard.h"
 #include "broker/core/txn/coordinator.h"
+#include "broker/credentials/identity_provider.h"
 #include "broker/io/log_format.h"
 #include "broker/node/coordinators/coordinator_driver.h"
 #include "broker/node/coordinators/share_partitions.h"
@@ -85,6 +86,7 @@ Result<> NodeParts::load_security() {
     server.set_security(listener, settings);
   }
   peers.set_security(security.to_brokers, security.to_controllers);
+  security.providers->stop_unused();
   return {};
 }
 
@@ -115,6 +117,7 @@ void NodeParts::on_metadata(const MetadataDelta& delta) {
   }
   if (delta.quotas_changed) {
     quotas.set(metadata.kraft().image().client_quotas());
+    apply_limits();  // looks up the hosts that quotas name
   }
   if (logs_open) {
     publish(delta);

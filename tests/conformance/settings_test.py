@@ -5,6 +5,7 @@ Those that say how long something waits are measured in virtual time: tests/sim/
 import contextlib
 import os
 import pathlib
+import select
 import socket
 import time
 import uuid
@@ -20,7 +21,7 @@ from support.wire import Wire
 
 BROKER, SET, DELETE = 4, 0, 1
 GZIP, ZSTD = 1, 4
-INVALID_REPLICATION_FACTOR, POLICY_VIOLATION = 38, 44
+INVALID_REPLICATION_FACTOR, INVALID_CONFIG, INVALID_REQUEST, POLICY_VIOLATION = 38, 40, 42, 44
 CLUSTER_DEFAULT = 3  # the source of a setting
 NEVER = str(2**63 - 1)
 
@@ -48,11 +49,12 @@ def admin(broker):
         yield wire
 
 
-def alter(wire, name, value):
+def alter(wire, name, value, validate_only=False):
     """Sets a setting of broker 1, or removes it. Returns the error code."""
     change = {"Name": name, "ConfigOperation": DELETE if value is None else SET, "Value": value}
     resource = {"ResourceType": BROKER, "ResourceName": "1", "Configs": [change]}
-    return ask(wire, "IncrementalAlterConfigs", 1, Resources=[resource])["Responses"][0]["ErrorCode"]
+    answer = ask(wire, "IncrementalAlterConfigs", 1, Resources=[resource], ValidateOnly=validate_only)
+    return answer["Responses"][0]["ErrorCode"]
 
 
 def describe(wire, name):
@@ -146,6 +148,66 @@ def test_an_override_may_name_a_host(broker, admin):
     with setting(admin, "max.connections.per.ip.overrides", "localhost:0"):
         wait_until(lambda: not is_served(broker), "a connection from localhost is closed", timeout=10)
     wait_until(lambda: is_served(broker), "connections are served again")
+
+
+def test_a_connection_quota_may_name_a_host(broker, admin):
+    def set_rate(**change):
+        entity = [{"EntityType": "ip", "EntityName": "localhost"}]
+        entries = [{"Entity": entity, "Ops": [{"Key": "connection_creation_rate", **change}]}]
+        assert ask(admin, "AlterClientQuotas", 1, Entries=entries)["Entries"][0]["ErrorCode"] == 0
+
+    set_rate(Value=1.0)
+    try:
+        wait_until(lambda: not all(is_served(broker) for _ in range(15)), "a connection from localhost is closed")
+    finally:
+        set_rate(Remove=True)
+    wait_until(lambda: all(is_served(broker) for _ in range(15)), "connections are served again")
+
+
+def test_a_connection_quota_of_an_unknown_host(broker, admin):
+    entity = [{"EntityType": "ip", "EntityName": "no such host"}]
+    entries = [{"Entity": entity, "Ops": [{"Key": "connection_creation_rate", "Value": 1.0}]}]
+    answer = ask(admin, "AlterClientQuotas", 1, Entries=entries, ValidateOnly=True)
+    assert answer["Entries"][0]["ErrorCode"] == (0 if broker.name == "kraftlab" else INVALID_REQUEST)
+
+
+def test_a_lower_limit_closes_open_connections(broker):
+    def connect():
+        wire = stack.enter_context(contextlib.closing(Wire(broker)))
+        ask(wire, "DescribeCluster", 0)
+        return wire
+
+    with contextlib.ExitStack() as stack:
+        idle = [connect().socket for _ in range(30)]
+        admin = connect()
+        with setting(admin, "max.connections", "25"):
+            wait_until(lambda: len(select.select(idle, [], [], 0)[0]) >= 6, "six idle connections are closed")
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "error"),
+    [
+        ("min.insync.replicas", "0", INVALID_REQUEST),
+        ("min.insync.replicas", "2", INVALID_CONFIG),  # one broker's own, with eligible leader replicas
+        ("log.local.retention.ms", "-1", INVALID_REQUEST),
+        ("log.local.retention.ms", "604800001", INVALID_REQUEST),
+        ("log.local.retention.ms", "604800000", 0),
+        ("log.local.retention.bytes", "-1", 0),  # log.retention.bytes is unlimited
+        ("remote.log.reader.threads", "21", INVALID_REQUEST),
+        ("remote.log.reader.threads", "20", 0),
+        ("remote.log.manager.copier.thread.pool.size", "4", INVALID_REQUEST),
+        ("remote.log.manager.expiration.thread.pool.size", "21", INVALID_REQUEST),
+        ("remote.log.manager.follower.thread.pool.size", "5", INVALID_REQUEST),
+    ],
+)
+def test_a_running_broker_checks_the_range(admin, name, value, error):
+    assert alter(admin, name, value, validate_only=True) == error
+
+
+def test_retention_cannot_fall_below_local_retention(admin):
+    with setting(admin, "log.local.retention.bytes", "1000"):
+        assert alter(admin, "log.retention.bytes", "999", validate_only=True) == INVALID_REQUEST
+        assert alter(admin, "log.retention.bytes", "1000", validate_only=True) == 0
 
 
 def test_a_listener_has_a_limit_of_its_own(broker, admin):

@@ -11,6 +11,7 @@
 // Pure: the caller passes the time. Note: notes/manual/limits.md
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -37,7 +38,7 @@ struct ConnectionLimits {
 
 class ConnectionQuotas {
  public:
-  // The limits change at once. Open connections stay, and so does what was measured.
+  // The limits change at once. What was measured stays.
   void set_limits(const ConnectionLimits& limits) { limits_ = limits; }
 
   bool has_room(const std::string& listener) const;
@@ -52,8 +53,8 @@ class ConnectionQuotas {
   bool is_protected(const std::string& listener) const {
     return listener == limits_.protected_listener;
   }
-  // The protected listener took a place that a connection of another listener has to give up.
-  bool is_overfull() const { return all_.open > limits_.of_all.open_max; }
+  // How many connections of the unprotected listeners have to be closed.
+  int32_t excess() const { return std::max(all_.open - limits_.of_all.open_max, 0); }
 
  private:
   struct Use {

@@ -1,6 +1,7 @@
 #include "broker/core/quota/quotas.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "protocol/saturating.h"
 
@@ -22,16 +23,30 @@ void Quotas::set(const MetadataImage::QuotaMap& quotas) {
   }
   mutation_table_.set(quotas, "controller_mutation_rate");
   default_connections_.reset();
-  connections_of_.clear();
+  connections_of_host_.clear();
   for (const auto& [entity, values] : quotas) {
     const auto limit = values.find("connection_creation_rate");
     if (limit == values.end() || entity.front().first != "ip") {
       continue;
     }
-    if (const auto& address = entity.front().second) {
-      connections_of_[*address] = limit->second;
+    if (const auto& host = entity.front().second) {
+      connections_of_host_[*host] = limit->second;
     } else {
       default_connections_ = limit->second;
+    }
+  }
+  connections_of_ = connections_of_host_;
+}
+
+std::set<std::string> Quotas::hosts() const {
+  const auto names = std::views::keys(connections_of_host_);
+  return {names.begin(), names.end()};
+}
+
+void Quotas::set_addresses(const std::map<std::string, std::string>& address_of_host) {
+  for (const auto& [host, address] : address_of_host) {
+    if (const auto limit = connections_of_host_.find(host); limit != connections_of_host_.end()) {
+      connections_of_.try_emplace(address, limit->second);
     }
   }
 }

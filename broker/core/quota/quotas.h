@@ -20,6 +20,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -41,6 +42,9 @@ class Quotas {
 
   // Limits change at once. What was measured so far stays.
   void set(const MetadataImage::QuotaMap& quotas);
+  // An `ip` entity may be a host name, or any spelling of an address. The caller looks them up.
+  std::set<std::string> hosts() const;
+  void set_addresses(const std::map<std::string, std::string>& address_of_host);
 
   bool has(QuotaType type) const { return !of(type).table.empty(); }
   bool has_mutations() const { return !mutation_table_.empty(); }
@@ -73,7 +77,8 @@ class Quotas {
   QuotaTable mutation_table_;
   LastUsed<QuotaSharers, TokenBucket> mutations_{clients_max};
   std::optional<double> default_connections_;
-  std::map<std::string, double> connections_of_;
+  std::map<std::string, double> connections_of_host_;
+  std::map<std::string, double> connections_of_;  // by address
   LastUsed<std::string, SampledRate> connections_{clients_max};
 };
 

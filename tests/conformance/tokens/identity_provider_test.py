@@ -12,7 +12,7 @@ import pytest
 
 from support import nodes, own_tools
 from support.clusters import Cluster, combined, wait_until
-from support.security import STORE_PASSWORD, Keys, with_listeners
+from support.security import PLAIN, STORE_PASSWORD, Keys, with_listeners
 from support.tokens import BEARER, BOTH, TOKEN_READER, claims, openssl, with_java_option
 
 KEYS_URL = "listener.name.signed.oauthbearer.sasl.oauthbearer.jwks.endpoint.url"
@@ -122,6 +122,18 @@ def test_a_withdrawn_key_ends_at_the_next_refresh(mock, admits, tmp_path):
         assert admits(node, "rsa")
         mock.provider.publish("next")
         wait_until(lambda: not admits(node, "rsa"), "the old key no longer counts")
+
+
+def test_a_provider_that_is_no_longer_configured_is_no_longer_asked(mock, tmp_path):
+    prefix = "listener.name.signed."
+    more = {"sasl.oauthbearer.jwks.endpoint.refresh.ms": 1000, f"{prefix}plain.sasl.jaas.config": f"{PLAIN};"}
+    with mock.node(tmp_path, more=more) as node:
+        wait_until(lambda: len(mock.asked) > 1, "the node refreshes the keys")
+        change = ("--broker", "1", "--add-config", f"{prefix}sasl.enabled.mechanisms=PLAIN")
+        own_tools.check("kafka-configs", "--bootstrap-server", node.bootstrap, "--alter", *change)
+        before = len(mock.asked)
+        time.sleep(3.5)
+        assert len(mock.asked) <= before + 1  # one request may have been under way
 
 
 def test_a_provider_that_hangs_holds_up_neither_logins_nor_the_stop(mock, admits, tmp_path):

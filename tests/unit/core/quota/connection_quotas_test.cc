@@ -26,9 +26,9 @@ TEST(ConnectionQuotas, ClientsCannotKeepReplicasOut) {
   auto quotas = connection_quotas({.of_all = {1, 1}, .protected_listener = "REPLICAS"});
   quotas.opened("CLIENTS", "host");
   EXPECT_TRUE(quotas.has_room("REPLICAS"));
-  EXPECT_FALSE(quotas.is_overfull());
+  EXPECT_EQ(quotas.excess(), 0);
   quotas.opened("REPLICAS", "host");
-  EXPECT_TRUE(quotas.is_overfull());
+  EXPECT_EQ(quotas.excess(), 1);
   for (int i = 0; i < 100; ++i) {
     EXPECT_EQ(quotas.record_creation("REPLICAS", 0), 0);
   }
