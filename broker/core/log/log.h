@@ -424,6 +424,7 @@ class Log {
   int64_t last_flush_ms_ = 0;  // of those that say when (FlushJob)
   int64_t recovered_bytes_ = 0;
   int64_t cut_bytes_ = 0;
+  int64_t reported_future_timestamp_ = no_timestamp;
   uint32_t truncations_ = 0;
   int32_t leader_epoch_ = no_epoch;  // begun, but nothing appended in it yet
   bool broken_ = false;

@@ -49,9 +49,16 @@ std::string why_removed(const RemovedSegments& removed, const LogConfig& config,
   if (removed.newest_timestamp < 0) {
     return text + ". Their records have no timestamp";
   }
-  text += fmt::format(". Their newest record has the timestamp {} ({})", removed.newest_timestamp,
-                      utc_text(removed.newest_timestamp));
-  const std::string_view unit = mistaken_unit(removed.newest_timestamp, wall_ms);
+  return text + ". Their newest record has " + describe_timestamp(removed.newest_timestamp, wall_ms);
+}
+
+std::string describe_timestamp(int64_t timestamp, int64_t wall_ms) {
+  constexpr int64_t year_10000_ms = 253'402'300'800'000;
+  std::string text = fmt::format("the timestamp {}", timestamp);
+  if (timestamp < year_10000_ms) {
+    text += fmt::format(" ({})", utc_text(timestamp));
+  }
+  const std::string_view unit = mistaken_unit(timestamp, wall_ms);
   if (!unit.empty()) {
     text += fmt::format(
         ", which looks like {}: Kafka's timestamps are milliseconds since 1970, so "

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "broker/config/log_config.h"
@@ -22,6 +23,8 @@ struct RemovedSegments {
   int by_size = 0;
   int by_start = 0;
   int64_t newest_timestamp = -1;  // of all their records; -1: they have none
+  // Of the oldest segment that stays, if it is in the future and no earlier check has named it.
+  std::optional<int64_t> future_timestamp = {};
 
   int count() const { return by_time + by_size + by_start; }
   void add(RemovalReason reason);
@@ -29,5 +32,8 @@ struct RemovedSegments {
 
 // "2 older than retention.ms=604800000. Their newest record has the timestamp 1795262400000 (...)"
 std::string why_removed(const RemovedSegments& removed, const LogConfig& config, int64_t wall_ms);
+
+// "the timestamp 1795262400000 (2026-11-21 12:00:00 UTC)", with advice if its unit looks wrong.
+std::string describe_timestamp(int64_t timestamp, int64_t wall_ms);
 
 }  // namespace kafka

@@ -8,6 +8,7 @@
 // With only cleanup.policy=compact, retention keeps every segment that is not below the log start.
 // Compaction is in cleaning.h.
 #include <algorithm>
+#include <utility>
 
 #include "broker/core/log/log.h"
 #include "broker/core/log/producer_state.h"
@@ -50,6 +51,12 @@ Result<RemovedSegments> Log::apply_retention(TimeMs now_ms, int64_t high_waterma
     }
     const auto reason = TRY(why_expired(expired, excess_bytes, now_ms.wall));
     if (reason == RemovalReason::None) {
+      const bool expires = config_->delete_old && config_->retention_ms >= 0;
+      const int64_t newest_ms = TRY(expires ? segment.newest_ms() : Result<int64_t>(0));
+      if (newest_ms > now_ms.wall &&
+          std::exchange(reported_future_timestamp_, newest_ms) != newest_ms) {
+        removed.future_timestamp = newest_ms;
+      }
       break;
     }
     removed.add(reason);

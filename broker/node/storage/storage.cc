@@ -436,6 +436,14 @@ void Storage::apply_retention(TimeMs now_ms, Retained which) {
                why_removed(*removed, partition.log().config(), now_ms.wall));
       partition.note_moved();
     }
+    if (removed && removed->future_timestamp) {
+      log_warn("LogFutureTimestampLogger",
+               "The oldest segment of {} contains future timestamp(s), making it ineligible to be "
+               "deleted until retention.ms after {}. Check the producer's clock, or set "
+               "message.timestamp.after.max.ms",
+               to_string(partition.name()),
+               describe_timestamp(*removed->future_timestamp, now_ms.wall));
+    }
   });
 }
 

@@ -135,6 +135,19 @@ TEST_F(CutTest, ARemovalSaysWhyAndHowNewTheRecordsWere) {
   EXPECT_EQ(by_time.newest_timestamp, now);
 }
 
+TEST_F(CutTest, AFutureTimestampThatKeepsASegmentIsReportedOnce) {
+  create_with_segments(2);
+  const auto reported_at = [&](TimeMs at) {
+    return value_of(log_->apply_retention(at, 2)).future_timestamp;
+  };
+  EXPECT_EQ(reported_at(now), std::nullopt);
+  config_->retention_ms = -1;
+  EXPECT_EQ(reported_at(now + -1), std::nullopt);
+  config_->retention_ms = 1000;
+  EXPECT_EQ(reported_at(now + -1), now);
+  EXPECT_EQ(reported_at(now + -1), std::nullopt);
+}
+
 TEST(RemovedSegmentsTest, ATimestampInAnotherUnitIsNamed) {
   constexpr int64_t today_ms = 1'795'262'400'000;
   LogConfig config;
