@@ -1,8 +1,9 @@
 # kraftlab-sim: the simulation of whole clusters (README.md).
 set(simulation_tests simulation_test.cc)
 set(settings_tests extreme_settings_test.cc timed_settings_test.cc waiting_calls_test.cc
-    full_metadata_disk_test.cc script_fixture.cc workload_fixture.cc)
-add_room(simulation EXCEPT quorum sim_files.cc sim_faults.cc ${simulation_tests} ${settings_tests})
+    dynamic_settings_test.cc full_metadata_disk_test.cc script_fixture.cc workload_fixture.cc)
+file(GLOB dynamic_settings CONFIGURE_DEPENDS dynamic_settings/*.cc)
+add_room(simulation EXCEPT quorum dynamic_settings sim_files.cc sim_faults.cc ${simulation_tests} ${settings_tests})
 target_link_libraries(simulation PUBLIC kafka_node simulated_files)
 
 add_executable(kraftlab-sim main.cc)
@@ -14,7 +15,7 @@ compile_together(simulation_test)
 target_link_libraries(simulation_test PRIVATE simulation GTest::gtest GTest::gtest_main)
 gtest_discover_tests(simulation_test TEST_PREFIX "simulation." DISCOVERY_TIMEOUT 60)
 
-add_executable(settings_test ${settings_tests})
+add_executable(settings_test ${settings_tests} ${dynamic_settings})
 compile_together(settings_test)
 target_compile_options(settings_test PRIVATE -O0)
 target_link_libraries(settings_test PRIVATE simulation GTest::gtest GTest::gtest_main)

@@ -133,31 +133,18 @@ Result<Filter> filter_of(const DescribeClientQuotasRequest& request) {
 using Entry = AlterClientQuotasRequest::EntryData;
 using Kinds = std::set<std::string_view>;
 
-enum class QuotaValueType { Integer, Long, Double };
-
-std::optional<QuotaValueType> quota_type(std::string_view key, bool of_ip) {
-  if (of_ip) {
-    return key == "connection_creation_rate" ? std::optional(QuotaValueType::Integer) : std::nullopt;
-  }
-  if (key == "producer_byte_rate" || key == "consumer_byte_rate") {
-    return QuotaValueType::Long;
-  }
-  const bool known = key == "request_percentage" || key == "controller_mutation_rate";
-  return known ? std::optional(QuotaValueType::Double) : std::nullopt;
-}
-
 Result<> check_value(const std::string& key, double value, bool of_ip) {
-  const auto type = quota_type(key, of_ip);
-  if (!type) {
+  const auto* known = std::ranges::find(quota_keys, key, &QuotaKey::name);
+  if (known == std::end(quota_keys) || known->of_ip != of_ip) {
     return invalid_quota("Invalid configuration key " + key);
   }
   if (!(value > 0)) {  // nor what is no number
     return invalid_quota(fmt::format("Quota {} must be greater than 0", key));
   }
-  if (*type == QuotaValueType::Double) {
+  if (known->type == ConfigType::Double) {
     return {};
   }
-  const bool is_integer = *type == QuotaValueType::Integer;
+  const bool is_integer = known->type == ConfigType::Int;
   if (value > (is_integer ? static_cast<double>(INT32_MAX) : static_cast<double>(INT64_MAX))) {
     return invalid_quota(fmt::format("Proposed value for {} is too large for {}.", key,
                                      is_integer ? "an INT" : "a LONG"));

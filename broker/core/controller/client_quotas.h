@@ -10,14 +10,27 @@
 // Answers list entities and values in the order of Apache Kafka's hash maps: clients' tests rely on it.
 #pragma once
 
+#include <string_view>
 #include <vector>
 
+#include "broker/config/config_def.h"
 #include "broker/core/controller/image.h"
 #include "protocol/api/48_describe_client_quotas.h"
 #include "protocol/api/49_alter_client_quotas.h"
 #include "protocol/cluster_records.h"
 
 namespace kafka {
+
+struct QuotaKey {
+  std::string_view name;
+  ConfigType type;
+  bool of_ip = false;
+};
+inline constexpr QuotaKey quota_keys[] = {{"connection_creation_rate", ConfigType::Int, true},
+                                          {"consumer_byte_rate", ConfigType::Long},
+                                          {"controller_mutation_rate", ConfigType::Double},
+                                          {"producer_byte_rate", ConfigType::Long},
+                                          {"request_percentage", ConfigType::Double}};
 
 DescribeClientQuotasResponse describe_client_quotas(const MetadataImage& image,
                                                     const DescribeClientQuotasRequest& request);
