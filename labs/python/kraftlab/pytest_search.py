@@ -14,7 +14,7 @@ from kraftlab.program import KraftlabError, find_program
 _INCOMPLETE, _CANNOT_SEARCH = 2, 125  # exit statuses of `kraftlab run`
 
 _FAULT = r"(?:error|lose|refuse|delay|mark|hold|crash|rebalance) (?:[A-Z]|reading |writing ).*"
-_RESULT_ID = re.compile(rf"(.+::.+)\[({_FAULT})\]")
+_RESULT_ID = re.compile(rf"([^\[]+::[^\[]+(?:\[.*\])?)\[({_FAULT})\]")
 
 Outcome = Literal["passed", "failed", "skipped"]
 
@@ -31,7 +31,9 @@ class FaultSearch:
         self._statuses: set[int] = set()
         self._summary: list[str] = []
         # pytest cannot collect the id of a fault's result, so it gets the id of the test.
-        self._results = {word: match for word in config.args if (match := _RESULT_ID.fullmatch(word))}
+        self._results = {
+            word: match for word in config.args if (match := _RESULT_ID.fullmatch(word)) and not self._is_test(word)
+        }
         self._whole_tests = [word for word in config.args if word not in self._results]
         config.args[:] = dict.fromkeys(map(self._without_fault, config.args))
 
@@ -58,6 +60,14 @@ class FaultSearch:
                 session.exitstatus = _CANNOT_SEARCH
             elif _INCOMPLETE in self._statuses and not session.testsfailed:
                 session.exitstatus = _INCOMPLETE
+
+    def _is_test(self, word: str) -> bool:
+        """The id of a parameter set may look like a fault. Only a collection shows which of them it is."""
+        invocation = self._config.invocation_params
+        options = [one for one in invocation.args if one not in self._config.args]
+        words = [sys.executable, "-m", "pytest", "--collect-only", f"--fault-test={word}", word, *options]
+        done = subprocess.run(words, cwd=invocation.dir, capture_output=True, check=False)
+        return done.returncode != pytest.ExitCode.USAGE_ERROR
 
     def _without_fault(self, word: str) -> str:
         return self._results[word][1] if word in self._results else word
