@@ -226,12 +226,13 @@ Finding sums_survive(const Model& model) {
     }
     return finding;
   }
-  const auto is_across = [&](const Entry& one) {
-    const auto sales = one.total.sales;
-    return is_of_first_sales(model, one.sale) && !is_of_first_sales(model, sales.back()) &&
-           std::ranges::any_of(sales, [&, at = size_t{0}](const WindowedRecord& sale) mutable {
-             return one.total.times[at++] > 0 && !is_of_first_sales(model, sale);
-           });
+  // One of the first sales, in a total that has a sale from that offset on.
+  const auto is_across = [&](const Entry& one, int64_t offset) {
+    return is_of_first_sales(model, one.sale) &&
+           std::ranges::any_of(one.total.sales,
+                               [&, at = size_t{0}](const WindowedRecord& sale) mutable {
+                                 return one.total.times[at++] > 0 && sale.offset >= offset;
+                               });
   };
   const Message fault =
       msg("the grader deleted the old sales, killed the program, and emptied STATE_DIR");
@@ -241,8 +242,8 @@ Finding sums_survive(const Model& model) {
   if (const auto gap = gap_after_slow_restore(model, expected)) {
     return *gap;
   }
-  if (const auto lost =
-          find_entry(model, [&](const Entry& one) { return one.is_skipped && is_across(one); })) {
+  if (const auto lost = find_entry(
+          model, [&](const Entry& one) { return one.is_skipped && is_across(one, count); })) {
     return fail_with({.expected = expected,
                       .saw = msg("{} lacks {}", named(lost->total), named(lost->sale)),
                       .advice = advice,
@@ -253,7 +254,9 @@ Finding sums_survive(const Model& model) {
   if (const auto early = model.run.lab_version >= 2 ? early_restore(model) : std::nullopt) {
     return *early;
   }
-  const auto kept = find_entry(model, is_across);
+  const auto kept = find_entry(model, [&](const Entry& one) {
+    return is_across(one, first_offset_after_slow_restore(model.run));
+  });
   if (kept && !reads_state(model, kept->total.record)) {
     return fail_with(
         {.expected = expected,

@@ -6,6 +6,7 @@
 #include <array>
 #include <iterator>
 #include <map>
+#include <string_view>
 #include <utility>
 
 #include "labs/grader/model/group_view.h"
@@ -19,9 +20,17 @@ namespace {
 constexpr int64_t minute_ms = 60'000;
 constexpr int closing_rounds = 4;  // some programs emit a result only when a later record comes
 constexpr int64_t round_us = 700'000;
-// The lists after the first sales, each with the crash before it.
-constexpr auto waves = std::to_array<std::pair<const char*, const char*>>(
-    {{".more", "its machine is lost"}, {".overlap", nullptr}, {".probe", "two windows are open"}});
+constexpr const char* restart_list = ".restart";
+constexpr const char* slow_restore_list = ".slow-restore";
+// The lists after the first sales, each with the crash before it. The slow restore tests an earlier
+// step than the crashes of `.more`, so a program without transactions must get to it.
+constexpr auto waves = std::to_array<std::pair<const char*, const char*>>({
+    {restart_list, "its machine is lost"},
+    {slow_restore_list, "its next restore is slow"},
+    {".more", nullptr},
+    {".overlap", nullptr},
+    {".probe", "two windows are open"},
+});
 
 // Writes the lines "TIMESTAMP SHOP:AMOUNT". Its times are seconds since the story's first minute.
 class SalesMaker {
@@ -84,6 +93,18 @@ std::string closing_list(int round) {
   return fmt::format(".closing-{}", round);
 }
 
+// Of the first sales and the waves before that one.
+int64_t sales_before(const RunData& run, std::string_view wave) {
+  int64_t count = std::ssize(run.list("sales"));
+  for (const auto& [list, crash] : waves) {
+    if (list == wave) {
+      break;
+    }
+    count += std::ssize(run.list(list));
+  }
+  return count;
+}
+
 std::vector<int> digits_of(const Total& total) {
   constexpr int base = 10;
   auto rest = number_in(total.record.value.value_or(""), 1, INT32_MAX);
@@ -118,8 +139,16 @@ RunData data_of(uint64_t seed, int version) {
     sales.of_one_shop(100, 110);
   }
   data.lists["sales"] = sales.take();
-  sales.of_each_shop(112, 118);
-  sales.of_each_shop(122, 135);
+  if (version >= 4) {
+    sales.of_each_shop(122, 128);
+    data.lists[restart_list] = sales.take();
+    sales.of_each_shop(112, 118);
+    data.lists[slow_restore_list] = sales.take();
+    sales.of_each_shop(129, 135);
+  } else {
+    sales.of_each_shop(112, 118);
+    sales.of_each_shop(122, 135);
+  }
   sales.of_one_shop(70, 119);
   sales.of_each_shop(140, 175);
   data.lists[".more"] = sales.take();
@@ -138,10 +167,10 @@ RunData data_of(uint64_t seed, int version) {
   data.topics = {{.name = "sales", .fill = "sales", .keyed = true, .secret = true, .timed = true},
                  {.name = "totals"}};
   data.faults = {fmt::format("crash reading sales writing totals from record {} of sales",
-                             data.list("sales").size() + 1)};
+                             sales_before(data, ".more") + 1)};
   if (version >= 2) {
     data.faults.push_back(fmt::format("reject writing totals from record {} of sales",
-                                      data.list("sales").size() + data.list(".more").size() + 1));
+                                      sales_before(data, ".overlap") + 1));
   }
   data.broker = with_session_timeout(2'000);
   data.broker["group.streams.min.session.timeout.ms"] = "2000";
@@ -159,7 +188,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
+  return data_of(seed, 4);
 }
 
 std::vector<Action> cue(const Model& model) {
@@ -173,7 +202,7 @@ std::vector<Action> cue(const Model& model) {
     if (commit == nullptr) {
       return due;
     }
-    if (list == waves.back().first) {  // no later crash replaces the state of this start
+    if (std::string_view(list) == slow_restore_list) {
       std::ranges::copy(slow_restores(model, {"sales"}, commit->frame), std::back_inserter(due));
     }
     if (crash != nullptr) {
@@ -234,12 +263,12 @@ const Commit* commit_of_sales(const Model& model, int64_t count) {
   return found != model.commits.end() ? &*found : nullptr;
 }
 
+int64_t first_offset_after_slow_restore(const RunData& run) {
+  return sales_before(run, slow_restore_list);
+}
+
 bool has_closing_sales(const Model& model) {
-  size_t earlier = model.run.list("sales").size();
-  for (const auto& [list, crash] : waves) {
-    earlier += model.run.list(list).size();
-  }
-  return model.log("sales").size() > earlier;
+  return std::ssize(model.log("sales")) > sales_before(model.run, closing_list(1));
 }
 
 }  // namespace kraftlab::windows

@@ -1,7 +1,8 @@
 // Lab 23: the sales of a run, what the grader does in it, and which sales a total has counted.
 //
 // The first sales come out of order, and two come late. Once they are committed, the grader deletes
-// them and the program's machine. The next sales meet a crash at every boundary, then a rejection.
+// them and the program's machine. That restart shows how long the program's restore waits, and the
+// next one has a slower fetch. The next sales meet a crash at every boundary, then a rejection.
 // After one more crash, each open window gets a sale, which shows its restored sum. The last ones only
 // close the windows. No sale is late after a crash: Kafka Streams forgets its stream time in one.
 #pragma once
@@ -39,6 +40,10 @@ std::optional<WindowedRecord> first_uncounted(const Model& model);
 
 // The commit with which some group has passed so many sales; null: none has.
 const Commit* commit_of_sales(const Model& model, int64_t count);
+
+// From this offset on, the sales come after the slow restore. In earlier versions, they come after
+// the first restore.
+int64_t first_offset_after_slow_restore(const RunData& run);
 
 // The run has sent the sales that close the windows.
 bool has_closing_sales(const Model& model);
