@@ -18,6 +18,7 @@
 #include "labs/grader/verdict/ending.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/random_line.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
@@ -165,6 +166,14 @@ bool was_read_before(const Model& model, const Record& original, const Record& c
   });
 }
 
+Message advice_to_read_on(const Model& model) {
+  return model.client == Client::Shell
+             ? msg("check what limits the consumer, such as --max-messages")
+             : msg("one call of {} may not return all records. Call it in a loop until you have "
+                   "read all of them",
+                   terms::poll);
+}
+
 Finding list_was_written(const Model& whole, const std::string& list, const Message& expected) {
   const Model model = with_only_list(whole, list);
   const ExpectedTopic wanted{.topic = topic_name,
@@ -184,12 +193,12 @@ Finding list_was_written(const Model& whole, const std::string& list, const Mess
       finding.advice =
           msg("your consumer read this record from cities. Read the topic more-cities instead");
     } else if (difference.kind == Difference::Kind::Missing && list == more_name &&
-               model.client == Client::Shell && difference.index > 0 &&
-               difference.index == model.sent(topic_name).size() && !has_exited_with_error(model)) {
+               difference.index > 0 && difference.index == model.sent(topic_name).size() &&
+               !has_exited_with_error(model) && partial_read(whole, more_name)) {
+      const Message advice = advice_to_read_on(model);
       finding.advice =
-          msg("the copy stops after city {} of {}. Check what limits the consumer, "
-              "such as --max-messages",
-              difference.index, city_count);
+          msg("the copy stops after city {} of {}: {}", difference.index, city_count,
+              model.client == Client::Shell ? advice : msg("{}. Then call {}", advice, terms::flush));
     }
   });
 }
@@ -205,8 +214,20 @@ Finding somebody_read(const Model& model) {
 }
 
 Finding all_was_read(const Model& model) {
-  return check_all_delivered(model, more_name,
-                             msg("fetched records from offset 0 to offset {}", city_count - 1));
+  const Message expected = msg("fetched records from offset 0 to offset {}", city_count - 1);
+  const Finding delivery = check_all_delivered(model, more_name, expected);
+  const auto partial = partial_read(model, more_name);
+  if (delivery.outcome != Outcome::Pass || !partial) {
+    return delivery;
+  }
+  if (partial->proof.empty()) {
+    return not_reached(expected);  // the copy is incomplete, so the next rule fails
+  }
+  Finding finding = fail_with({msg("the program reads all {} cities of more-cities", city_count),
+                               partial->proof, advice_to_read_on(model)});
+  finding.headline =
+      msg("the program stopped reading after {} of {} cities", partial->count, city_count);
+  return finding;
 }
 
 Finding what_was_read_is_written(const Model& model) {

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "labs/02_first_program/rules.h"
+#include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/step_checks.h"
 
 namespace kraftlab {
@@ -23,6 +24,9 @@ Finding loop_ends(const Model& model) {
   }
   if (exited == nullptr) {
     return lacking(msg("the program kept running"));
+  }
+  if (const auto partial = partial_read(model, "payments")) {
+    return partial->proof.empty() ? not_reached({}) : lacking(partial->proof);
   }
   return met_by(exited->status == 0 ? Witness(fetches) : Witness());
 }

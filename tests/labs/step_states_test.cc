@@ -155,6 +155,24 @@ TEST(Steps, AStepStaysOpenIfItsTextIsNotMet) {
   EXPECT_EQ(ticks_after("29", {"wrong_auto_commit"}), "+...");
 }
 
+TEST(Steps, AFetchOfAllRecordsDoesNotShowThatTheProgramReadThem) {
+  EXPECT_EQ(checks_in("01", "mistake_polls_once", 3), "+x");
+  EXPECT_EQ(checks_in("01", "mistake_polls_once_without_a_commit", 3), "+.");
+  EXPECT_EQ(checks_in("02", "mistake_polls_once", 2), "+x");
+}
+
+TEST(Steps, ARestoreIsTickedOnlyAfterASlowFetch) {
+  EXPECT_EQ(ticks_after("23", {"wrong_empty_poll_in_step_3"}), "++..");
+  Model model = model_of(stored_run("23", "step_3"));
+  const auto slow = std::ranges::find_if(
+      model.exchanges, [](const Exchange& one) { return one.fault.is(FaultAction::Delay); });
+  ASSERT_NE(slow, model.exchanges.end());
+  std::erase_if(model.records, [&](const Record& one) {
+    return one.topic == "totals" && one.frame > slow->frame;
+  });
+  EXPECT_TRUE(find_rule("23.4")->check(model).is_unreached);
+}
+
 TEST(Steps, TheVerdictOnAStarterIsAboutItsFirstTask) {
   EXPECT_EQ(step_of_check(steps_of_lab("16"), verdict_on("16", "step_1").decisive()->rule), 1);
 }
@@ -207,6 +225,7 @@ TEST(Steps, ARunUndoesOnlyTheStepThatItContradicts) {
 TEST(Steps, ARuleThatAStepNeedNotReachStillBelongsToIt) {
   EXPECT_EQ(ticks_after("12", {"mistake_one_id"}).at(1), '.');
   EXPECT_EQ(ticks_after("12", {"step_2", "mistake_one_id"}).at(1), 'x');
+  EXPECT_EQ(ticks_after("12", {"step_2", "wrong_random_id"}).at(1), '+');  // it needs a later fault
 }
 
 TEST(Steps, AnErrorIsShownAlsoIfTheGraderStoppedTheProgramBeforeItCouldExit) {

@@ -52,10 +52,12 @@ def test_a_program_that_never_begins_gets_its_own_error_and_nothing_else(lab, la
 
 def test_a_consumer_that_waits_at_the_end_for_ever_is_not_waited_for(tmp_path):
     reference = (FIRST / "author/reference_console/run").read_text()
-    (begin(tmp_path, "01", "sh") / "run").write_text(reference.replace("--from-beginning", ""))
+    (begin(tmp_path, "01", "sh") / "run").write_text(
+        reference.replace("--from-beginning", "").replace("20000", "30000")
+    )
     verdict = json.loads(kraftlab(tmp_path, "grade", "01", "--json").stdout)
     assert verdict["headline"] == "the consumer started at the end of more-cities, and got nothing"
-    assert verdict["program"] == "", "it was stopped for lack of progress"
+    assert verdict["ending"] == "stuck", "the grader stops it before the usual idle limit"
 
 
 def test_a_misspelled_setting_is_not_blamed_on_the_topic(tmp_path):

@@ -27,6 +27,7 @@ constexpr seconds first_cue_max{3};  // so long may pass without a program befor
 constexpr seconds cue_max{10};       // and before the next
 constexpr seconds last_cue_max{1};   // and after all programs have failed
 constexpr int64_t trial_idle_ms = 7000;  // longer than the slowest work of any lab
+constexpr int64_t at_end_idle_ms = 15'000;  // for a consumer at the log's end to go back
 
 class Crew {
  public:
@@ -166,6 +167,8 @@ class Crew {
     if (plan_.program.observe) {
       plan_.program.observe(model, standing, monitor_.idle_ms());
     }
+    const bool waits_at_end = !standing.findings.empty() && standing.findings.back().waits_at_end;
+    phases_.idle_limit_ms = waits_at_end ? at_end_idle_ms : idle_limit_ms_;
     is_rule_failing_ = !standing.findings.empty() && standing.findings.back().outcome == Outcome::Fail;
     phases_.has_several_sources = watch_.has_nodes() || plan_.fixtures_record;
     TRY(follow_cue(standing.probe.due));
@@ -238,7 +241,8 @@ class Crew {
   EvidenceWatch watch_;
   RunMonitor monitor_;
   StallWatch stalls_;
-  Phases phases_{.programs_exit = plan_.in_turn, .idle_limit_ms = plan_.program.is_trial ? trial_idle_ms : plan_.idle_limit_s * 1000L};
+  const int64_t idle_limit_ms_ = plan_.program.is_trial ? trial_idle_ms : plan_.idle_limit_s * 1000L;
+  Phases phases_{.programs_exit = plan_.in_turn};
   bool is_rule_failing_ = false;
   std::vector<size_t> awaited_;  // acts that a fault starts
   steady_clock::time_point began_ = steady_clock::now();

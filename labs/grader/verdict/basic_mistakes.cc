@@ -5,6 +5,7 @@
 
 #include "broker/base/edit_distance.h"
 #include "labs/grader/diagnoses/error_table.h"
+#include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/ending.h"
@@ -145,10 +146,7 @@ Message advice_for_missing(const Model& model, const ExpectedTopic& wanted,
   if (last->acks == 0 || (last->acks == 1 && last->fate == Fate::Truncated)) {
     return msg("the producer did not wait for all in-sync replicas. Set {}", terms::acks_all);
   }
-  return msg(
-      "wait for the broker's answer to each record, and check it: {}. After an error, "
-      "send the record again or end the program",
-      terms::delivery_report);
+  return advice_for_failed_write(model);
 }
 
 std::optional<Finding> invalid_acks(const Record& record, const Message& expected) {
@@ -257,6 +255,37 @@ Finding check_all_delivered(const Model& model, const std::string& topic, const 
   return fail_with({expected, saw,
                     first.offset > 0 ? msg("offsets start at 0: read from there")
                                      : msg("keep reading until the last record has arrived")});
+}
+
+std::optional<PartialRead> partial_read(const Model& model, const std::string& topic) {
+  const auto is_copied = [&](const std::string& value) {
+    return std::ranges::any_of(model.records, [&](const Record& record) {
+      return record.by_program() && record.value && record.value->contains(value);
+    });
+  };
+  const std::vector<std::string>& values = model.run.list(topic);
+  const auto uncopied = std::ranges::find_if_not(values, is_copied);
+  if (uncopied == values.end() || std::any_of(uncopied, values.end(), is_copied)) {
+    return std::nullopt;
+  }
+  PartialRead read{.count = uncopied - values.begin()};
+  const Commit* commit = nullptr;
+  for (const Commit& one : model.commits) {
+    if (one.by_program() && one.topic == topic && one.offset >= read.count) {
+      read.count = one.offset;
+      commit = &one;
+    }
+  }
+  if (read.count >= std::ssize(values) || (commit == nullptr && read.count == 0)) {
+    return std::nullopt;
+  }
+  const auto follows_commit = [&](const Leave& leave) { return leave.frame > commit->frame; };
+  if (commit != nullptr && std::ranges::any_of(leaves_of(model), follows_commit) &&
+      !has_exited_with_error(model) && !is_consumer_open(model)) {
+    read.proof = msg("frame {}: the consumer committed offset {}, and then left its group",
+                     commit->frame, commit->offset);
+  }
+  return read;
 }
 
 }  // namespace kraftlab

@@ -31,4 +31,13 @@ bool is_still_reading(const Model& model, std::string_view input);
 Finding check_fetched(const Model& model, const std::string& topic, const Message& expected);
 Finding check_all_delivered(const Model& model, const std::string& topic, const Message& expected);
 
+// A client fetches more than one poll returns, so only the program's copies and commits show how many
+// records it has taken from such a topic.
+struct PartialRead {
+  int64_t count = 0;
+  Message proof = {};  // that it took no more; empty: it may have
+};
+// None unless the copies and commits stop before the topic's end.
+std::optional<PartialRead> partial_read(const Model& model, const std::string& topic);
+
 }  // namespace kraftlab

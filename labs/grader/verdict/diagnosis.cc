@@ -120,6 +120,22 @@ Message misspelling_of(const Model& model, std::string_view topic) {
   return created.empty() ? first_in(model.lookups) : created;
 }
 
+Message advice_for_failed_write(const Model& model) {
+  const bool is_idempotent = std::ranges::any_of(
+      model.records, [](const Record& one) { return one.by_program() && one.producer_id >= 0; });
+  // kafka-python takes the rejection as fatal, and aiokafka leaves a gap in its sequence numbers.
+  if (is_idempotent && (model.client == Client::KafkaPython || model.client == Client::Aiokafka)) {
+    return msg(
+        "check the result of each record: {}. After a rejection, this client's idempotent producer "
+        "fails each write. Send the record again with a new producer, or end the program",
+        terms::delivery_report);
+  }
+  return msg(
+      "wait for the broker's answer to each record, and check it: {}. After an error, "
+      "send the record again or end the program",
+      terms::delivery_report);
+}
+
 bool diagnose_rejection(const Model& model, const Fact& request, Finding& finding) {
   if (!request.is_rejected) {
     return false;
@@ -128,9 +144,7 @@ bool diagnose_rejection(const Model& model, const Fact& request, Finding& findin
   finding.fault = model.fault_line(request.frame);
   finding.advice =
       key == kafka::ApiKey::Produce
-          ? msg("wait for the broker's answer to each record, and check it: {}. After an error, "
-                "send the record again or end the program",
-                terms::delivery_report)
+          ? advice_for_failed_write(model)
           : msg("check the result of each commit. After an error, commit again or end the program");
   if (const std::string api(kafka::name(key)); model.end && model.end->unchecked.contains(api)) {
     finding.advice = msg("{}. This line ignores the error, as earlier starters did: {}",

@@ -14,6 +14,9 @@ Message fate_line(const Model& model, const ExpectedTopic& wanted, const Expecte
 // "frame 7 names the topic "citys", not cities". Else empty.
 Message misspelling_of(const Model& model, std::string_view topic);
 
+// What a program with this client can do after a write has failed.
+Message advice_for_failed_write(const Model& model);
+
 // The program went on after this Produce or commit as if it had succeeded. False: it was not rejected.
 bool diagnose_rejection(const Model& model, const Fact& request, Finding& finding);
 
