@@ -5,6 +5,7 @@
 #include "labs/16_postgres/rules.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -317,6 +318,13 @@ constexpr Rule lab_rules[] = {
 }  // namespace postgres
 
 LabCode postgres_lab() {
+  // An amount that is too high, a deadlock, and the inserts that programs repeat after a crash.
+  static constexpr auto planned_errors = std::to_array<std::string_view>({
+      "orders_amount_check",
+      "The grader planned this",
+      "deadlock detected",
+      "duplicate key value violates",
+  });
   return {.id = "16",
           .make_data = postgres::make_data,
           .rules = postgres::lab_rules,
@@ -325,7 +333,8 @@ LabCode postgres_lab() {
           .idle_limit_s = 12,
           .make_earlier_data = postgres::data_of,
           .step_checks = postgres_step_checks(),
-          .fixtures = {database_fixture}};
+          .fixtures = {database_fixture},
+          .planned_errors = planned_errors};
 }
 
 }  // namespace kraftlab

@@ -64,7 +64,8 @@ bool write_progress(Progress progress, const Checklist& before, const Verdict& v
   if (!progress.note_failing_seed(lab, checksum_of_solution(solution), verdict.seed)) {
     return false;
   }
-  if (verdict.crashed() && std::cmp_less(step_of_check(before.steps, failed->rule), before.done)) {
+  if ((verdict.crashed() || verdict.is_own_error) &&
+      std::cmp_less(step_of_check(before.steps, failed->rule), before.done)) {
     return true;  // the program's own error does not bring back an earlier step's hints
   }
   const int stage = static_cast<int>(failed - verdict.findings.data()) + 1;
@@ -164,7 +165,7 @@ void show_verdict_with_steps(const Places& places, const LabFiles& lab, const Ch
   }
   verdict = with_lesson_hidden(places, verdict);
   more.push_back({msg("think"), quiz_invitation(list, lab.id)});
-  if (has_next_task && !verdict.crashed()) {
+  if (has_next_task && !verdict.crashed() && !verdict.is_own_error) {
     show_verdict_as_task(verdict, words, more);
   } else {
     show_verdict(places, verdict, false, more);

@@ -43,9 +43,23 @@ def test_an_error_after_the_first_request_is_the_headline(tmp_path: Path) -> Non
     consumer = "c = Consumer(broker | {'group.id': 'shop'}); c.subscribe(['paymnts'])\n"
     write(tmp_path, "02", consumer + "raise KafkaException(c.poll(60).error().name())")
     verdict = graded(tmp_path, "02")
-    assert verdict["headline"].endswith("KafkaException: UNKNOWN_TOPIC_OR_PART")
+    assert verdict["headline"].endswith("KafkaException: UNKNOWN_TOPIC_OR_PART") and verdict["is_own_error"]
     assert (verdict["rule"], verdict["advice"]) == ("02.3", "correct the topic's name: it is payments")
     assert "Did you mean `payments`?" in " ".join(kraftlab(tmp_path, "try", "02").stdout.split())
+
+
+def test_a_wrong_request_before_a_crash_is_not_the_programs_own_error(tmp_path: Path) -> None:
+    write(tmp_path, "01", "p = Producer(broker); p.produce('cities', 'x'); p.flush(); raise KeyError('late')")
+    verdict = graded(tmp_path, "01")
+    assert (verdict["ending"], verdict["rule"], verdict["is_own_error"]) == ("crashed", "01.1", False)
+
+
+@pytest.mark.parametrize("stream", ["stdout", "stderr"])
+def test_a_crash_is_named_after_a_megabyte_of_output(stream: str, tmp_path: Path) -> None:
+    flood = f"import sys; print(('x' * 99 + '\\n') * 11_000, file=sys.{stream})\n"
+    write(tmp_path, "01", flood + "Producer(broker).list_topics()\n{}['absent']")
+    shown = kraftlab(tmp_path, "grade", "01").stdout
+    assert "\nerror     main.py, line 6: KeyError: 'absent'\n" in shown, shown[-2000:]
 
 
 def test_acks_2_is_a_rejection(tmp_path: Path) -> None:

@@ -14,6 +14,7 @@
 #include "labs/grader/declarative/schedule.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/planned_errors.h"
 #include "labs/local/os/places.h"
 #include "labs/local/os/process.h"
 
@@ -145,6 +146,10 @@ class DeclaredLab {
              .idle_limit_s = 20,
              .make_earlier_data = [this](uint64_t seed,
                                          int version) { return earlier_data_of(seed, version); }};
+    if (std::ranges::any_of(task_.stages,
+                            [](const Stage& one) { return one.faults.contains("rejection"); })) {
+      code_.planned_errors = rejection_texts;
+    }
   }
 
   [[nodiscard]] const LabCode& code() const { return code_; }

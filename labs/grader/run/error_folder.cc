@@ -4,8 +4,6 @@
 #include <initializer_list>
 #include <utility>
 
-#include "labs/grader/verdict/planned_errors.h"
-
 namespace kraftlab {
 namespace {
 
@@ -70,7 +68,7 @@ void ErrorFolder::end_report(std::string& shown) {
   const std::string_view error =
       is_traceback ? std::string_view(report).substr(report.rfind('\n', report.size() - 2) + 1)
                    : std::string_view(report);
-  const std::string_view sign = planned_error_in(error);
+  const std::string_view sign = planned_error_in(error, planned_);
   // Python wraps the exception of a delivery report in a SystemError.
   const bool is_rest = follows_planned_ && (is_detail(report) || error.starts_with("SystemError"));
   follows_planned_ = !sign.empty() || is_rest;
@@ -81,13 +79,14 @@ void ErrorFolder::end_report(std::string& shown) {
   folded_lines_ += static_cast<size_t>(std::ranges::count(report, '\n'));
   if (keep_ == Keep::FirstLine && !is_rest && seen_.insert(sign).second) {
     const std::string_view first = error.substr(0, error.find('\n'));
-    shown.append(planned_error_in(first).empty() ? line_with(error, sign) : first).append("\n");
+    shown += planned_error_in(first, planned_).empty() ? line_with(error, sign) : first;
+    shown += '\n';
     folded_lines_ -= report.contains('\n') ? 1 : 0;
   }
 }
 
-std::string without_planned_errors(std::string_view output) {
-  ErrorFolder folder(ErrorFolder::Keep::Nothing);
+std::string without_planned_errors(std::string_view output, const PlannedErrors& planned) {
+  ErrorFolder folder(planned, ErrorFolder::Keep::Nothing);
   const std::string shown = folder.pass(output);
   return shown + folder.pass({});
 }

@@ -8,6 +8,9 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
+
+#include "labs/grader/verdict/planned_errors.h"
 
 namespace kraftlab {
 
@@ -15,7 +18,7 @@ class ErrorFolder {
  public:
   // FirstLine: of the first report of each kind, the line that names the error stays.
   enum class Keep : uint8_t { Nothing, FirstLine };
-  explicit ErrorFolder(Keep keep) : keep_(keep) {}
+  ErrorFolder(PlannedErrors planned, Keep keep) : planned_(std::move(planned)), keep_(keep) {}
 
   // What to show now. It holds back an unfinished line or traceback, until more bytes come or until
   // it gets none, which means a pause.
@@ -27,6 +30,7 @@ class ErrorFolder {
   void add_line(std::string_view line, std::string& shown);
   void end_report(std::string& shown);
 
+  PlannedErrors planned_;
   Keep keep_;
   std::string unfinished_line_;
   std::string report_;
@@ -36,6 +40,6 @@ class ErrorFolder {
   size_t folded_lines_ = 0;
 };
 
-std::string without_planned_errors(std::string_view output);
+std::string without_planned_errors(std::string_view output, const PlannedErrors& planned);
 
 }  // namespace kraftlab

@@ -11,7 +11,6 @@
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/run/error_folder.h"
 #include "labs/grader/verdict/check.h"
-#include "labs/grader/verdict/planned_errors.h"
 #include "labs/local/os/words.h"
 
 namespace kraftlab {
@@ -141,21 +140,29 @@ ProgramError error_without_place(std::vector<std::string> lines) {
 }
 
 // A program that prints in a loop leaves millions of lines. A compiler's error comes first, and a
-// crash comes last.
-std::vector<std::string> first_and_last_lines(std::string_view output) {
+// crash comes last, unless another thread or program prints on.
+std::vector<std::string> lines_to_search(std::string_view output) {
   constexpr size_t end_bytes = size_t{128} * 1024;
+  constexpr size_t report_bytes = size_t{16} * 1024;
   if (output.size() <= 2 * end_bytes) {
     return split_at('\n', std::string(output));
   }
-  return split_at('\n', std::string(output.substr(0, end_bytes)) + '\n' +
-                            std::string(output.substr(output.size() - end_bytes)));
+  const size_t tail_at = output.size() - end_bytes;
+  std::string text(output.substr(0, end_bytes));
+  for (const char* report : {"\nTraceback (most recent call last)", "\nException in thread \"",
+                             "\npanic: ", "\n  what():", "\ncrash: "}) {
+    if (const size_t at = output.rfind(report, tail_at); at != std::string_view::npos) {
+      text += output.substr(at, report_bytes);
+    }
+  }
+  return split_at('\n', text.append("\n").append(output.substr(tail_at)));
 }
 
 }  // namespace
 
 ProgramError first_error_in(std::string_view output, const std::vector<std::string>& files) {
   constexpr size_t text_bytes_max = 800;  // a schema registry names its reasons late
-  const std::vector<std::string> lines = first_and_last_lines(output);
+  const std::vector<std::string> lines = lines_to_search(output);
   ProgramError error =
       last_traceback(lines, files)
           .value_or(error_with_place(lines, files).value_or(error_without_place(lines)));
@@ -173,15 +180,16 @@ ProgramError first_error_in(std::string_view output, const std::vector<std::stri
 }
 
 ProgramError own_error_in(std::string_view output, const std::vector<std::string>& files,
-                          const std::vector<Start>& starts) {
-  const ProgramError own = first_error_in(without_planned_errors(output), files);
+                          const std::vector<Start>& starts, const PlannedErrors& planned) {
+  const ProgramError own = first_error_in(without_planned_errors(output, planned), files);
+  const bool is_report = is_error_report(own, planned);
   const bool has_failed = std::ranges::any_of(starts, [](const Start& one) {
     return one.exit_code != 0 && !one.killed && !one.stopped && !one.idle && !one.timed_out;
   });
-  if (has_failed && !is_error_report(own) && std::ranges::none_of(starts, &Start::restarted)) {
+  if (has_failed && !is_report && std::ranges::none_of(starts, &Start::restarted)) {
     return first_error_in(output, files);
   }
-  const bool is_wanted = is_error_report(own) || std::ranges::any_of(starts, &Start::exit_code) ||
+  const bool is_wanted = is_report || std::ranges::any_of(starts, &Start::exit_code) ||
                          output.contains(unknown_option_text);
   return is_wanted ? own : ProgramError();
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "labs/grader/model/run_data.h"
+#include "labs/grader/verdict/planned_errors.h"
 
 namespace kraftlab {
 
@@ -15,6 +16,6 @@ ProgramError first_error_in(std::string_view output, const std::vector<std::stri
 // The same for a run, without the errors that the grader planned. A planned one counts only if it
 // has ended a start, and the grader has restarted none after an error.
 ProgramError own_error_in(std::string_view output, const std::vector<std::string>& files,
-                          const std::vector<Start>& starts);
+                          const std::vector<Start>& starts, const PlannedErrors& planned);
 
 }  // namespace kraftlab

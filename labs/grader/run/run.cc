@@ -276,7 +276,8 @@ Result<std::string> run_solution(const LabCode& lab, const RunPlan& plan) {
   }
   const auto id = TRY(claim_run_id(plan.runs, new_run_id(lab, plan.seed)));
   auto folder = TRY(prepare(plan, lab, data, id));
-  ErrorFolder planned(ErrorFolder::Keep::FirstLine);
+  const PlannedErrors planned_errors = planned_errors_of(lab, data);
+  ErrorFolder planned(planned_errors, ErrorFolder::Keep::FirstLine);
   const bool folds = plan.announce && !plan.is_trial;
   StderrTee errors([&](std::string_view bytes) {
     return folds ? planned.pass(bytes) : std::string(bytes);
@@ -292,7 +293,7 @@ Result<std::string> run_solution(const LabCode& lab, const RunPlan& plan) {
     plan.announce(msg("lines of planned errors that are not shown: {}. They are in {}",
                       planned.folded_lines(), (plan.runs / id / "errors.log").string()));
   }
-  end.error = own_error_in(output, file_names_in(plan.solution), end.starts);
+  end.error = own_error_in(output, file_names_in(plan.solution), end.starts, planned_errors);
   end.client = name(client_in(plan.solution));
   end.unchecked = remarks;
   TRY(finish_evidence(folder, end));

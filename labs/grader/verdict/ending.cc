@@ -78,7 +78,10 @@ void note_stop(const Model& model, TaskState task, Verdict& verdict) {
   const bool may_follow_fault =
       (was_suspended || any(&Start::restarted)) &&
       (text.contains("KafkaE") || text.contains("kafka.errors") || text.contains("apache.kafka"));
-  if (task == TaskState::Undone && is_error_report(model.end->error) && !may_follow_fault) {
+  const LabCode* lab = find_lab(model.run.lab);
+  const auto planned = lab != nullptr ? planned_errors_of(*lab, model.run) : PlannedErrors();
+  if (task == TaskState::Undone && is_error_report(model.end->error, planned) &&
+      !may_follow_fault) {
     verdict.error = model.end->error;
   }
   if (!any(&Start::idle) && !any(&Start::timed_out)) {

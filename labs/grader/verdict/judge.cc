@@ -135,10 +135,11 @@ void explain_ending(const Model& model, Verdict& verdict) {
               verdict);
   if (verdict.outcome != Outcome::Fail) {
     verdict.own_error = {};
-  } else if (!verdict.error.text.empty() && !verdict.ended_early() &&
-             !model.run.is_program_the_broker()) {
-    lead_with_error(model, verdict.error,
-                    *std::ranges::find(verdict.findings, Outcome::Fail, &Finding::outcome));
+  } else if (verdict.ended_early()) {
+    verdict.is_own_error = true;
+  } else if (!verdict.error.text.empty() && !model.run.is_program_the_broker()) {
+    Finding& failed = *std::ranges::find(verdict.findings, Outcome::Fail, &Finding::outcome);
+    verdict.is_own_error = lead_with_error(model, verdict.error, failed);
   }
 }
 

@@ -3,37 +3,52 @@
 
 #include <algorithm>
 #include <array>
+#include <string>
 #include <string_view>
+#include <vector>
 
+#include "broker/evidence/faults.h"
 #include "labs/grader/model/run_data.h"
+#include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
 
-// Only a planned fault makes a lab's broker answer POLICY_VIOLATION. Lab 16 plans an amount that is too
-// high and a deadlock, and its crashes make programs repeat their inserts.
-inline constexpr auto planned_error_signs = std::to_array<std::string_view>({
+// Texts that mark a report as that of a planned error.
+using PlannedErrors = std::vector<std::string_view>;
+
+// What the clients call kafka::rejection_error.
+inline constexpr auto rejection_texts = std::to_array<std::string_view>({
     "POLICY_VIOLATION",
     "PolicyViolation",
     "Policy violation",
     "do not satisfy the configured policy",
-    "orders_amount_check",
-    "The grader planned this",
-    "deadlock detected",
-    "duplicate key value violates",
 });
 
+// Those that the lab declares, and a rejection if the run's faults or the error probe cause one.
+inline PlannedErrors planned_errors_of(const LabCode& lab, const RunData& run) {
+  const auto rejects = [](const std::string& text) {
+    const kafka::FiredFault fault(text);
+    return fault.is(kafka::FaultAction::Reject) || fault.plan().error == kafka::rejection_error;
+  };
+  PlannedErrors planned(lab.planned_errors.begin(), lab.planned_errors.end());
+  if (lab.error_probe != nullptr || std::ranges::any_of(run.faults, rejects)) {
+    planned.insert(planned.end(), rejection_texts.begin(), rejection_texts.end());
+  }
+  return planned;
+}
+
 // Empty if the text names no planned error.
-inline std::string_view planned_error_in(std::string_view text) {
-  const auto* sign = std::ranges::find_if(planned_error_signs,
-                                          [&](std::string_view one) { return text.contains(one); });
-  return sign != planned_error_signs.end() ? *sign : "";
+inline std::string_view planned_error_in(std::string_view text, const PlannedErrors& planned) {
+  const auto sign =
+      std::ranges::find_if(planned, [&](std::string_view one) { return text.contains(one); });
+  return sign != planned.end() ? *sign : "";
 }
 
 // A stack trace or an error of SQL, and no mere line of a log. So it is worth showing even if the
 // program lived on. Evidence of earlier releases may have a planned error here.
-inline bool is_error_report(const ProgramError& error) {
+inline bool is_error_report(const ProgramError& error, const PlannedErrors& planned) {
   const std::string_view text = error.text;
-  return planned_error_in(text).empty() &&
+  return planned_error_in(text, planned).empty() &&
          (!error.file.empty() || text.starts_with("Exception in thread") ||
           text.contains("ERROR:  ") || text.contains("SQLSTATE") || text.contains("PSQLException"));
 }

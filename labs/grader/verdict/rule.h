@@ -76,6 +76,9 @@ struct LabCode {
 
   // For a run with one broker. Each returns null if the run's data does not ask for its fixture.
   std::vector<std::unique_ptr<RunFixture> (*)(const FixtureRun& run)> fixtures = {};
+
+  // What a program prints of the errors that the lab causes on purpose (planned_errors.h).
+  std::span<const std::string_view> planned_errors = {};
 };
 
 // Every lab that has code, in order (labs/registry.cc). find_lab() also finds declarative labs.

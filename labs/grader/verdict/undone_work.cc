@@ -73,21 +73,23 @@ bool error_precedes_rule(const Model& model, const ProgramError& error, const Fi
 
 }  // namespace
 
-void lead_with_error(const Model& model, const ProgramError& error, Finding& finding) {
+bool lead_with_error(const Model& model, const ProgramError& error, Finding& finding) {
   const bool is_unsent = !finding.records.empty() && finding.records[0].frame == 0;
   const bool is_settled = finding.final && !is_unsent;
   if (finding.waits_at_end || !finding.question.empty() ||
       (is_settled && !judged_frames_of(finding).empty())) {
-    return;
+    return false;
   }
   const bool precedes = error_precedes_rule(model, error, finding);
-  if (precedes || (!is_settled && finding.fault.empty())) {
+  const bool leads = precedes || (!is_settled && finding.fault.empty());
+  if (leads) {
     finding.headline = msg("the program failed: {}", first_words_of(sentence_of(error)));
   }
   if (precedes && !finding.is_diagnosed) {
     finding.advice = msg("fix the program's own error first");
     finding.names = {};
   }
+  return leads;
 }
 
 Message advice_for_unhandled(const Model& model, Message if_absent) {

@@ -9,7 +9,8 @@ namespace kraftlab {
 
 // Makes the program's error the headline, and removes advice that the error makes pointless. A wrong
 // request before the error stays the headline, and so does a wrong reaction to a planned fault.
-void lead_with_error(const Model& model, const ProgramError& error, Finding& finding);
+// Returns whether the error has become the headline.
+bool lead_with_error(const Model& model, const ProgramError& error, Finding& finding);
 
 // For input that a service has not handled, if no more is known. `if_absent` is the advice for a
 // program that has exited without an error, or has never got any input.

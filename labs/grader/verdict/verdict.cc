@@ -115,18 +115,16 @@ std::string render_fail(const Verdict& verdict, const Finding& finding, const St
   std::string out = finding.bytes.empty() ? "" : style.words(finding.bytes) + "\n\n";
   out += fmt::format("{}FAIL{}{}\n", begin, end, fail_heading(verdict, finding, style));
   add_line(out, style, msg("stages"), finding.stages);
-  if (verdict.crashed()) {  // the rule may have failed only because of the crash
-    add_line(out, style, msg("program"),
-             verdict.error.text.empty() ? verdict.program : Message());
-    add_line(out, style, msg("error"), error_line(verdict.error));
-  }
+  // The rule may have failed only because of the error.
+  const bool is_error_first = verdict.crashed() || verdict.is_own_error;
+  add_line(out, style, msg("program"),
+           verdict.crashed() && verdict.error.text.empty() ? verdict.program : Message());
+  add_line(out, style, msg("error"), is_error_first ? error_line(verdict.error) : Message());
   add_line(out, style, msg("fault"), finding.fault);
   add_line(out, style, msg("expected"), finding.expected);
   add_line(out, style, msg("saw"), finding.saw);
-  if (!verdict.crashed()) {
-    add_line(out, style, msg("error"), error_line(verdict.error));
-    add_line(out, style, msg("program"), verdict.program);
-  }
+  add_line(out, style, msg("error"), is_error_first ? Message() : error_line(verdict.error));
+  add_line(out, style, msg("program"), verdict.crashed() ? Message() : verdict.program);
   add_line(out, style, msg("look at"), finding.advice);
   for (const Finding& other : verdict.findings) {
     const bool is_wrong_too = !finding.question.empty() && !other.question.empty() && &other != &finding &&
@@ -228,6 +226,7 @@ std::string verdict_json(const Verdict& verdict, const Translation* words) {
       {"program", text(verdict.program)},
       {"first_error", {{"text", error.text}, {"file", error.file}, {"line", error.line}}},
       {"ended_early", verdict.ended_early()},
+      {"is_own_error", verdict.is_own_error},
       {"findings", findings}}
       .dump(2, ' ', false, nlohmann::json::error_handler_t::replace);  // a value may be any bytes
 }

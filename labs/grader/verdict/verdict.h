@@ -85,6 +85,7 @@ struct Verdict {
   std::string proved = {};         // what a PASS shows; a message id
   Message own_error = {};          // the headline of an ordinary programming error
   std::vector<Finding> step_checks = {};  // one for each of LabCode's; `rule` is the check's id
+  bool is_own_error = false;  // of a Fail: the headline is the program's error, and not a rule's
 
   bool crashed() const { return ending == Ending::DidNotCompile || ending == Ending::Crashed; }
   // No rule is to blame.

@@ -35,7 +35,8 @@ const std::string& StderrTee::finish() {
 
 // Not until the end of the pipe: what a child left behind may keep that open.
 void StderrTee::copy(const std::stop_token& stop) {
-  constexpr size_t kept_bytes_max = 256 << 10;
+  constexpr size_t head_bytes = 256 << 10;
+  constexpr size_t tail_bytes = 4 << 20;
   constexpr int look_ms = 50;
   std::string bytes(size_t{64} << 10, '\0');  // one read empties the pipe
   for (bool is_last = false; !is_last;) {
@@ -47,7 +48,10 @@ void StderrTee::copy(const std::stop_token& stop) {
     }
     const ssize_t size = read(pipe_.get(), bytes.data(), bytes.size());
     const std::string_view got(bytes.data(), static_cast<size_t>(std::max<ssize_t>(size, 0)));
-    kept_ += got.substr(0, kept_bytes_max - kept_.size());
+    kept_ += got;
+    if (kept_.size() > head_bytes + 2 * tail_bytes) {
+      kept_.replace(head_bytes, kept_.size() - head_bytes - tail_bytes, "\n...\n");
+    }
     pass_on(got);
   }
   pass_on({});

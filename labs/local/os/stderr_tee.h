@@ -1,5 +1,5 @@
 // StderrTee: while it lives, what this program and its new children write to stderr still gets there,
-// and its beginning is also kept.
+// and its beginning and its end are also kept.
 #pragma once
 
 #include <functional>
@@ -22,7 +22,7 @@ class StderrTee {
   StderrTee& operator=(const StderrTee&) = delete;
   ~StderrTee() { finish(); }
 
-  // Gives stderr back, and returns the first 256 KiB.
+  // Gives stderr back, and returns at least the first 256 KiB and the last 4 MiB.
   const std::string& finish();
 
  private:

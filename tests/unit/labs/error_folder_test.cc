@@ -30,15 +30,21 @@ constexpr const char* planned_in_sql =
     "psql:<stdin>:1: ERROR:  new row violates check constraint \"orders_amount_check\"\n"
     "DETAIL:  Failing row contains (a, 1000).\n";
 
-std::string own_error_text(const std::string& output, const std::vector<Start>& starts) {
-  return own_error_in(output, {"Main.java", "main.py"}, starts).text;
+PlannedErrors planned_in_lab(std::string_view id) {
+  const LabCode& lab = *find_lab(id);
+  return planned_errors_of(lab, lab.make_data(1));
+}
+
+std::string own_error_text(const std::string& output, const std::vector<Start>& starts,
+                           std::string_view lab = "16") {
+  return own_error_in(output, {"Main.java", "main.py"}, starts, planned_in_lab(lab)).text;
 }
 
 TEST(PlannedErrors, LeaveOneLineOfEachKindHoweverTheBytesArrive) {
   const std::string output = std::string("hello\n") + planned_in_python + planned_in_sql +
                              planned_in_python + own_in_java + planned_in_sql + "no newline";
   for (const size_t size : {size_t{1}, size_t{7}, output.size()}) {
-    ErrorFolder folder(ErrorFolder::Keep::FirstLine);
+    ErrorFolder folder(planned_in_lab("16"), ErrorFolder::Keep::FirstLine);
     std::string shown;
     for (size_t at = 0; at < output.size(); at += size) {
       shown += folder.pass(std::string_view(output).substr(at, size));
@@ -56,7 +62,18 @@ TEST(PlannedErrors, DoNotHideAMistakeInTheirHandler) {
   const std::string mistake =
       "Traceback (most recent call last):\n  File \"/w/main.py\", line 8, in f\n"
       "    if code == POLICY_VIOLATION:\nNameError: name 'code' is not defined\n";
-  EXPECT_EQ(without_planned_errors(planned_in_python + mistake), mistake);
+  EXPECT_EQ(without_planned_errors(planned_in_python + mistake, planned_in_lab("16")), mistake);
+}
+
+TEST(PlannedErrors, AreOnlyThoseOfTheLabItself) {
+  const std::vector<Start> starts = {{.idle = true}};
+  const std::string duplicate = "ERROR:  duplicate key value violates unique constraint \"a\"";
+  EXPECT_EQ(own_error_text(duplicate + "\n", starts, "16"), "");
+  EXPECT_EQ(own_error_text(duplicate + "\n", starts, "11"), duplicate);
+  for (const char* lab : {"07", "10", "11", "12", "17", "19", "20", "21", "22", "23", "26"}) {
+    EXPECT_EQ(own_error_text(planned_in_java, starts, lab), "") << lab;
+  }
+  EXPECT_TRUE(own_error_text(planned_in_java, starts, "01").contains("PolicyViolation"));
 }
 
 TEST(OwnError, OfARestartedProgramIsNotThePlannedOne) {

@@ -60,7 +60,7 @@ TEST(FirstError, WithoutAPlaceIsNoLineOfTheGrader) {
   EXPECT_EQ(error_told_in(""), ":0 ");
 }
 
-TEST(FirstError, IsSoughtOnlyAtBothEndsOfAFlood) {
+TEST(FirstError, OfACompilerIsSoughtOnlyAtBothEndsOfAFlood) {
   std::string flood;
   for (int i = 0; i < 100'000; ++i) {
     flood += "y\n";
@@ -69,6 +69,14 @@ TEST(FirstError, IsSoughtOnlyAtBothEndsOfAFlood) {
   EXPECT_EQ(error_told_in(error + flood + flood), "main.go:12 syntax undefined: x");
   EXPECT_EQ(error_told_in(flood + flood + error), "main.go:12 syntax undefined: x");
   EXPECT_EQ(error_told_in(flood + error + flood), ":0 ");
+}
+
+TEST(FirstError, IsACrashAnywhereInAFlood) {
+  const std::string flood = std::string(size_t{1} << 20, 'y') + '\n';
+  const std::string crash =
+      "Traceback (most recent call last):\n  File \"/w/main.py\", line 5, in f\nKeyError: 'x'\n";
+  EXPECT_EQ(error_told_in(flood + crash), "main.py:5 KeyError: 'x'");
+  EXPECT_EQ(error_told_in(flood + crash + flood), "main.py:5 KeyError: 'x'");
 }
 
 TEST(FirstError, IsShortValidText) {

@@ -17,7 +17,6 @@ import { announcement, capitalized, plainOutput } from './words.mjs';
 /** @typedef {import('./types.mjs').Grading} Grading */
 
 const runs_shown = 30;
-const error_letters = 12;
 
 /** @type {(sign: string, words: unknown, ...more: unknown[]) => unknown} */
 export const headline = (sign, words, ...more) =>
@@ -189,10 +188,7 @@ export class LabResult {
     const judged = this.playerOf(lab, grading)?.run.verdict;
     if (!judged) return ended && hasFailed(ended.ending) ? 'own-error' : undefined;
     if (judged.outcome !== 'FAIL') return undefined;
-    // The grader names the program's error in the headline, unless the broker has seen a mistake of its own.
-    const { text } = judged.first_error;
-    const isBlamed = text && judged.headline.includes(text.slice(0, error_letters));
-    if (judged.ended_early || (hasFailed(judged.ending) && isBlamed)) return 'own-error';
+    if (judged.is_own_error) return 'own-error';
     const isLatest = judged.run === lab.runs[0]?.id;
     if (hasFailed(judged.ending) || (isLatest && lab.wrong_answers.length > 0)) return 'rule';
     if (lab.step_runs[judged.run] && isFinished) return 'finished';

@@ -84,7 +84,7 @@ export function verdict(player,
   const { ended_early: endedEarly, proved } = run.verdict;
   const finding = endedEarly ? undefined : run.findings.find((each) => each.rule === player.rule);
   const outcome = finding?.outcome ?? run.verdict.outcome;
-  const isTask = stepDone > 0 && finding && !hasFailed(run.verdict.ending) &&
+  const isTask = stepDone > 0 && finding && !hasFailed(run.verdict.ending) && !run.verdict.is_own_error &&
     finding === run.findings.find((each) => each.outcome === 'FAIL');
   return h('section', { class: `verdict ${outcome === 'FAIL' && !isTask ? 'failed' : ''}`,
                         'aria-label': t('Verdict') },
