@@ -127,10 +127,21 @@ std::pair<int, std::set<int>> hints_of_current_step(const Places& places, const 
   return {};
 }
 
+// Python is the easiest to read for a learner whose language has no part.
+std::string hint_for(const Places& places, Client client, const std::string& text) {
+  if (has_part_for(client, text) || !has_part_for(Client::ConfluentKafka, text)) {
+    return text_for(client, text);
+  }
+  const Message note = msg("This hint has no example in your language, so it shows Python.");
+  return fmt::format("{}\n{}\n", text_for(Client::ConfluentKafka, text),
+                     translation_of(places)(note));
+}
+
 }  // namespace
 
 OfferedHints hints_of(const Places& places, const LabFiles& lab) {
   const Client client = client_in(places.work() / lab.work_name());
+  const bool is_begun = fs::exists(places.work() / lab.work_name());
   const Progress progress = progress_of(places);
   const std::set<int> read = progress.hints_read(lab.id);
   auto [step, offered] = hints_of_current_step(places, lab);
@@ -146,9 +157,10 @@ OfferedHints hints_of(const Places& places, const LabFiles& lab) {
     }
     hints.open += hints.open == hints.numbers.size() && read.contains(number) ? 1 : 0;
     hints.numbers.push_back(number);
-    const std::string text = read_markdown(in_language(file, places.language));
+    const std::string text =
+        text_for_stage(progress.stage(lab.id), read_markdown(in_language(file, places.language)));
     hints.texts.push_back(
-        adapted_text(text_for(client, text_for_stage(progress.stage(lab.id), text))));
+        adapted_text(is_begun ? hint_for(places, client, text) : text_for(client, text)));
   }
 }
 

@@ -15,6 +15,7 @@
 #include "labs/grader/course/solution_client.h"
 #include "labs/local/os/folder_watch.h"
 #include "labs/local/os/keyboard.h"
+#include "labs/local/os/source_files.h"
 #include "labs/local/os/text_columns.h"
 #include "labs/local/os/text_file.h"
 
@@ -60,9 +61,10 @@ Files files_in(const fs::path& folder) {
   constexpr uintmax_t size_max = 1 << 20;
   Files files;
   std::error_code error;
-  for (const auto& entry : fs::directory_iterator(folder, error)) {
-    if (entry.is_regular_file(error) && entry.file_size(error) <= size_max) {
-      files[entry.path()] = read_file(entry.path());
+  for (const std::string& name : source_files_in(folder)) {
+    if (fs::is_regular_file(folder / name, error) &&
+        fs::file_size(folder / name, error) <= size_max) {
+      files[name] = read_file(folder / name);
     }
   }
   return files;

@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 
 import pytest
 
@@ -81,6 +82,29 @@ def test_nothing_outside_the_folder_is_read_or_written(course):
     os.link(outside, course.folder / "hard")
     save(course, "hard", "changed")
     assert outside.read_text() == "private" and not (course.state / "new").exists()
+
+
+def test_sources_in_subfolders_are_edited_and_build_outputs_are_left_out(course):
+    sources = ["src/main/java/build/App.java", "shop/orders.py"]
+    for name in [*sources, "target/a.txt", "node_modules/a/a.js", ".git/config", "env/pyvenv.cfg", "stages/01.md"]:
+        save(course, name, "old")
+    assert sorted(files(course)) == sorted(["run", *sources])
+    save(course, sources[0], "new")
+    assert (course.folder / sources[0]).read_text() == "new"
+    version = files(course)["shop/orders.py"]["version"]
+    shutil.rmtree(course.folder / "shop")
+    save(course, "shop/orders.py", "mine", 409, version)
+
+
+def test_no_path_leaves_the_folder_from_a_subfolder(course):
+    (course.state / "outside").write_text("private")
+    (course.folder / "src").mkdir()
+    (course.folder / "src/up").symlink_to(course.state)
+    (course.folder / "src/link").symlink_to(course.state / "outside")
+    assert "private" not in json.dumps(files(course))
+    for name in ("src/link", "src/up/outside", "src/up/new/a", "src/../../a", "src//a", "src/", "src", "run/a"):
+        save(course, name, "changed", 403)
+    assert (course.state / "outside").read_text() == "private" and not (course.state / "new").exists()
 
 
 def test_past_a_limit_the_reason_is_named(course):

@@ -6,15 +6,18 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <climits>
 #include <cstring>
-#include <set>
 #include <string>
+#include <vector>
 
 #include "broker/core/security/sha2.h"
 #include "labs/local/os/descriptor.h"
+#include "labs/local/os/source_files.h"
 #include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
 #include "protocol/record_batch.h"
 #include "protocol/wire.h"
 
@@ -68,8 +71,39 @@ WorkFile work_file_at(const fs::path& path) {
 }
 
 bool is_work_file_name(const std::string& name) {
-  return !name.empty() && name != "." && name != ".." && name.size() <= NAME_MAX &&
-         !name.contains('/') && !name.contains('\0');
+  const auto is_plain = [](const std::string& part) {
+    return !part.empty() && part != "." && part != ".." && part.size() <= NAME_MAX;
+  };
+  return !name.empty() && name.size() < PATH_MAX && !name.ends_with('/') && !name.contains('\0') &&
+         std::ranges::all_of(split_at('/', name), is_plain);
+}
+
+// Not the lab's own texts, nor what editors leave behind.
+bool is_shown(const std::string& name) {
+  const std::string last = fs::path(name).filename();
+  return (!last.starts_with('.') || last == ".env") && !last.ends_with('~') &&
+         name != "README.md" && !(name.starts_with("stages/") && name.ends_with(".md"));
+}
+
+// A file's path through a descriptor of its folder, so that no link can take that folder's place.
+struct PinnedPath {
+  Descriptor folder;  // -1: see errno
+  fs::path path;
+};
+
+PinnedPath pinned_path(const fs::path& folder, const fs::path& name, bool creates_folders) {
+  Descriptor parent(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  for (const fs::path& part : name.parent_path()) {
+    if (parent.get() < 0 ||
+        (creates_folders && mkdirat(parent.get(), part.c_str(), ACCESSPERMS) != 0 &&
+         errno != EEXIST)) {
+      return {.folder = Descriptor(), .path = {}};
+    }
+    parent = Descriptor(
+        openat(parent.get(), part.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  }
+  const fs::path path = fs::path(fmt::format("/proc/self/fd/{}", parent.get())) / name.filename();
+  return {.folder = std::move(parent), .path = path};
 }
 
 std::string text_field(const json& body, const char* name) {
@@ -93,18 +127,12 @@ void require_version(const WorkFile& file, const std::string& name, const std::s
 }  // namespace
 
 json read_work_files(const fs::path& folder) {
-  std::set<std::string> names;
-  std::error_code error;  // a lab that is not begun has no files
-  for (const auto& entry : fs::directory_iterator(folder, error)) {
-    const std::string name = entry.path().filename().string();
-    if (!entry.is_directory(error) && (!name.starts_with('.') || name == ".env") &&
-        !name.ends_with('~') && name != "README.md") {
-      names.insert(name);
-    }
-  }
+  std::vector<std::string> names = source_files_in(folder);
+  std::erase_if(names, [](const std::string& name) { return !is_shown(name); });
   json files = json::array();
   for (auto name = names.begin(); name != names.end() && files.size() < work_files_max; ++name) {
-    const WorkFile file = work_file_at(folder / *name);
+    const PinnedPath pinned = pinned_path(folder, *name, false);
+    const WorkFile file = pinned.folder.get() < 0 ? WorkFile() : work_file_at(pinned.path);
     if (!file.why_not.empty()) {
       files.push_back({{"name", *name}, {"why_not", file.why_not}});
     } else if (!file.version.empty()) {
@@ -119,7 +147,7 @@ json save_work_file(const fs::path& folder, const json& wanted) {
   const std::string text = text_field(wanted, "text");
   const std::string version = text_field(wanted, "version");
   if (!is_work_file_name(name)) {
-    throw Refusal(403, "only a file directly in the lab's folder can be saved");
+    throw Refusal(403, "only a file inside the lab's folder can be saved");
   }
   if (const std::string why_not = why_not_editable(text); !why_not.empty()) {
     throw Refusal(text.size() > work_file_bytes_max ? 413 : 400,
@@ -128,14 +156,23 @@ json save_work_file(const fs::path& folder, const json& wanted) {
   if (!fs::is_directory(folder)) {
     throw Refusal(404, "this lab is not begun", "start it first");
   }
-  const auto check = [&] { require_version(work_file_at(folder / name), name, version); };
+  const PinnedPath pinned = pinned_path(folder, name, version.empty());
+  if (pinned.folder.get() < 0) {
+    // A folder that has gone took the file with it.
+    require_version({.why_not = errno == ENOENT ? "" : "its folder is a link, or cannot be opened"},
+                    name, version);
+    throw Refusal(404, fmt::format("the folder of {} does not exist", name));
+  }
+  const auto check = [&] { require_version(work_file_at(pinned.path), name, version); };
   check();
   // The disk may take long, so the version is checked again.
-  const auto saved =
-      replace_file(folder / name, text, {.is_durable = true, .before_rename = check});
+  const auto saved = replace_file(pinned.path, text, {.is_durable = true, .before_rename = check});
   if (!saved) {
-    throw Refusal(507, saved.error().message,
-                  "the file is as it was, and your text is still in the page");
+    std::string why = saved.error().message;
+    if (const size_t at = why.find(pinned.path.string()); at != std::string::npos) {
+      why.replace(at, pinned.path.string().size(), (folder / name).string());
+    }
+    throw Refusal(507, why, "the file is as it was, and your text is still in the page");
   }
   return {{"version", version_of_text(text)}};
 }

@@ -1,6 +1,6 @@
 // The files in a learner's folder of one lab, for the editor of the page.
 //
-// Only regular files directly in that folder are read or written, and no link is followed. A save
+// Only regular files in that folder and below it are read or written, and no link is followed. A save
 // replaces the file with a new one, so it is never half written, and a hard link keeps its old text.
 // It names the `version` that it began from: what another editor has saved since is not overwritten.
 //

@@ -16,13 +16,15 @@ struct Alternative {
   std::string text;
 };
 
-std::string best_for(Client client, const std::vector<Alternative>& alternatives) {
-  const auto fit = [&](const Alternative& one) {
-    const auto names = [&](std::string_view word) {
-      return one.marker.contains(fmt::format(" {} ", word));
-    };
-    return names(name(client)) ? 2 : names(language_of(client)) ? 1 : 0;
+int fit_of(Client client, std::string_view marker) {
+  const auto names = [&](std::string_view word) {
+    return marker.contains(fmt::format(" {} ", word));
   };
+  return names(name(client)) ? 2 : names(language_of(client)) ? 1 : 0;
+}
+
+std::string best_for(Client client, const std::vector<Alternative>& alternatives) {
+  const auto fit = [&](const Alternative& one) { return fit_of(client, one.marker); };
   return alternatives.empty() ? "" : std::ranges::max_element(alternatives, {}, fit)->text;
 }
 
@@ -36,6 +38,16 @@ std::string text_for_stage(int stage, const std::string& text) {
   }
   const size_t begin = found + marker.size();
   return text.substr(begin, text.find("<!-- stage ", begin) - begin);
+}
+
+bool has_part_for(Client client, const std::string& text) {
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    if (kafka::trim(line).starts_with("<!-- for ") && fit_of(client, kafka::trim(line)) > 0) {
+      return true;
+    }
+  }
+  return !text.contains("<!-- for ");
 }
 
 std::string text_for(Client client, const std::string& text) {

@@ -14,6 +14,9 @@ namespace kraftlab {
 // Of each set of alternatives: the one for the client, else for its language, else the first.
 std::string text_for(Client client, const std::string& text);
 
+// False if the text has alternatives, but none for the client or its language.
+bool has_part_for(Client client, const std::string& text);
+
 // A hint of a lab with stages has a part for each, which begins with <!-- stage 4 -->. Any other text
 // stays whole.
 std::string text_for_stage(int stage, const std::string& text);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/base/text.h"
+#include "labs/local/os/source_files.h"
 #include "labs/local/os/text_file.h"
 
 namespace kraftlab {
@@ -32,8 +33,8 @@ fs::file_time_type last_saved_in(const fs::path& folder) {
   const auto now = fs::file_time_type::clock::now();
   auto latest = fs::file_time_type::min();
   std::error_code error;  // a file that has just gone gets the least time
-  for (const auto& entry : fs::directory_iterator(folder, error)) {
-    if (const auto time = entry.last_write_time(error); time <= now) {
+  for (const std::string& name : source_files_in(folder)) {
+    if (const auto time = fs::last_write_time(folder / name, error); time <= now) {
       latest = std::max(latest, time);
     }
   }

@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "broker/base/text.h"
+#include "labs/local/os/source_files.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
 
@@ -141,12 +142,12 @@ std::string checksum_of_solution(const std::filesystem::path& folder) {
   constexpr uintmax_t source_bytes_max = 1U << 20U;
   size_t sum = 0;
   std::error_code error;  // what cannot be read is not part of the program
-  for (fs::recursive_directory_iterator file(folder, error); file != end(file); file.increment(error)) {
-    const std::string name = file->path().filename();
-    if (name.starts_with('.') || name == "__pycache__" || name == "node_modules") {
-      file.disable_recursion_pending();
-    } else if (file->is_regular_file(error) && file->file_size(error) <= source_bytes_max) {
-      sum += std::hash<std::string>()(name + '/' + read_file(file->path()));
+  for (const std::string& source : source_files_in(folder)) {
+    const fs::path file = folder / source;
+    const std::string name = file.filename();
+    if (!name.starts_with('.') && fs::is_regular_file(file, error) &&
+        fs::file_size(file, error) <= source_bytes_max) {
+      sum += std::hash<std::string>()(name + '/' + read_file(file));
     }
   }
   return fmt::format("{:x}", sum);

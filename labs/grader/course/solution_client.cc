@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "broker/base/text.h"
+#include "labs/local/os/source_files.h"
 #include "labs/local/os/text_file.h"
 
 namespace kraftlab {
@@ -36,6 +37,17 @@ std::map<std::string, std::string> sources_of(const std::filesystem::path& solut
     }
   }
   return sources;
+}
+
+std::string code_in_subfolders(const std::filesystem::path& solution) {
+  const RE2 is_code(R"(/.*\.(py|go|java|kt|cc|cpp|h)$)");
+  std::string code;
+  for (const std::string& name : source_files_in(solution)) {
+    if (std::error_code error; RE2::PartialMatch(name, is_code)) {
+      code += source_in(std::filesystem::directory_entry(solution / name, error));
+    }
+  }
+  return code;
 }
 
 }  // namespace
@@ -92,19 +104,26 @@ Client client_in(const std::filesystem::path& solution) {
       {"lab-java", Client::Java},
       {"lab-python", Client::ConfluentKafka},
       {"lab-notebook", Client::ConfluentKafka},
-      {"kafka-", Client::Shell},
-      {"kcat ", Client::Shell},
   };
   std::string sources;
   for (const auto& [name, text] : sources_of(solution)) {
     sources += text;
   }
+  const bool names_tool = sources.contains("kafka-") || sources.contains("kcat ");
+  sources += code_in_subfolders(solution);
   for (const auto& [text, client] : imports) {
     if (sources.contains(text)) {
       return client;
     }
   }
-  return Client::Unknown;
+  std::error_code error;  // as if the file were absent
+  const auto has = [&](const char* file) {
+    return std::filesystem::exists(solution / file, error);
+  };
+  if (has("pom.xml") || has("build.gradle") || has("build.gradle.kts")) {
+    return Client::Java;  // a framework hides the client's imports
+  }
+  return names_tool && !has("package.json") ? Client::Shell : Client::Unknown;
 }
 
 }  // namespace kraftlab

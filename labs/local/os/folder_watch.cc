@@ -7,6 +7,8 @@
 #include <chrono>
 #include <thread>
 
+#include "labs/local/os/source_files.h"
+
 namespace kraftlab {
 
 namespace fs = std::filesystem;
@@ -41,16 +43,16 @@ Result<std::unique_ptr<FolderWatch>> FolderWatch::start(const fs::path& folder) 
 
 std::optional<FolderWatch::Stamps> FolderWatch::look() const {
   Stamps stamps;
-  std::error_code error;
-  for (fs::directory_iterator entry(folder_, error), end; !error && entry != end;
-       entry.increment(error)) {
-    const std::string name = entry->path().filename().string();
+  for (const std::string& name : source_files_in(folder_)) {
+    const fs::path path = folder_ / name;
     struct stat file{};
-    if (!is_swap_file(name) && stat(entry->path().c_str(), &file) == 0 && S_ISREG(file.st_mode)) {
+    if (!is_swap_file(path.filename()) && stat(path.c_str(), &file) == 0 && S_ISREG(file.st_mode)) {
       stamps[name] = {static_cast<int64_t>(file.st_ino), file.st_size, nanoseconds_of(file.st_mtim),
                       nanoseconds_of(file.st_ctim)};
     }
   }
+  std::error_code error;
+  const fs::directory_iterator readable(folder_, error);
   return error ? std::nullopt : std::optional(std::move(stamps));
 }
 

@@ -1,5 +1,5 @@
-// FolderWatch: tells when a file in a folder was saved. The folder may be moved away and made anew, as
-// `./lab reset` does: then its successor is watched.
+// FolderWatch: tells when one of a folder's source files was saved. The folder may be moved away and
+// made anew, as `./lab reset` does: then its successor is watched.
 //
 // It compares the files' times and sizes ten times a second. inotify would miss what an editor on
 // Windows saves, in WSL and in a folder that Docker shares.

@@ -12,6 +12,13 @@ import { isUnsaved, Workspace } from './workspace.mjs';
 
 const look_ms = 1500; // for what another editor has saved
 
+// Without its folders, unless another file has the same name.
+/** @type {(file: WorkFile, files: WorkFile[]) => string} */
+function labelOf({ name }, files) {
+  const last = name.slice(name.lastIndexOf('/') + 1);
+  return files.filter((file) => `/${file.name}`.endsWith(`/${last}`)).length > 1 ? name : last;
+}
+
 export class Editor {
   /** @type {import('./code_area.mjs').CodeArea | null} */
   area = null;
@@ -110,13 +117,14 @@ export class Editor {
         'button',
         {
           key: each.name,
+          title: each.name,
           'aria-pressed': `${each === file}`,
           onclick: () => {
             this.workspace.chosen = each.name;
             this.app.redraw();
           },
         },
-        each.name,
+        labelOf(each, files),
         isUnsaved(each) && ' •',
       );
     return h(

@@ -24,8 +24,12 @@ addEventListener('beforeunload', (event) => {
 
 // The program first, then what belongs to it, and last the script that starts it.
 /** @type {(file: WorkFile) => number} */
-const rankOf = ({ name, stored }) =>
-  stored.why_not || /^go\.(mod|sum)$/.test(name) ? 3 : /^(main\.|compose)/i.test(name) ? 0 : name === 'run' ? 2 : 1;
+function rankOf({ name, stored }) {
+  if (stored.why_not || /^go\.(mod|sum)$/.test(name)) return 4;
+  if (/^(main\.|compose)/i.test(name)) return 0;
+  if (/^src\/.*\.(java|kt|py|go|[cm]?js|ts)$/.test(name)) return 1;
+  return name === 'run' ? 3 : 2;
+}
 
 export class Workspace {
   /** @type {WorkFile[]} */

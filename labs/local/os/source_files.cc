@@ -1,0 +1,50 @@
+#include "labs/local/os/source_files.h"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool is_source_folder(const fs::path& project, const fs::path& folder) {
+  constexpr auto outputs =
+      std::to_array<std::string_view>({"target", "build", "dist", "out", "obj"});
+  const std::string name = folder.filename();
+  const bool is_in_src = std::ranges::count(folder, "src") > 0;  // a Java package may be `build`
+  std::error_code error;  // what cannot be read is not listed anyway
+  return !name.starts_with('.') && name != "node_modules" && name != "__pycache__" &&
+         (is_in_src || std::ranges::count(outputs, name) == 0) &&
+         !fs::exists(project / folder / "pyvenv.cfg", error) &&
+         !fs::exists(project / folder / "CMakeCache.txt", error);
+}
+
+}  // namespace
+
+std::vector<std::string> source_files_in(const fs::path& project) {
+  constexpr size_t entries_max = 1000;  // ./lab watch lists them ten times a second
+  std::vector<std::string> files;
+  std::vector<fs::path> folders = {""};
+  for (size_t next = 0; next < folders.size() && next + files.size() < entries_max; ++next) {
+    std::vector<fs::directory_entry> entries;
+    std::error_code error;  // a folder that cannot be read has no files
+    for (fs::directory_iterator at(project / folders[next], error), end; !error && at != end;
+         at.increment(error)) {
+      entries.push_back(*at);
+    }
+    std::ranges::sort(entries);
+    for (const fs::directory_entry& entry : entries) {
+      const fs::path name = folders[next] / entry.path().filename();
+      if (!entry.is_directory(error)) {
+        files.push_back(name);
+      } else if (!entry.is_symlink(error) && is_source_folder(project, name)) {
+        folders.push_back(name);
+      }
+    }
+  }
+  return files;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,14 @@
+// The files of a learner's project, without what its build tools make or fetch.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace kraftlab {
+
+// Relative paths: those directly in the folder first, and then level by level. It enters no hidden
+// folder, and none through a link. In a very large tree, the deepest folders are left out.
+std::vector<std::string> source_files_in(const std::filesystem::path& project);
+
+}  // namespace kraftlab
