@@ -267,7 +267,10 @@ export class Guide {
           );
     if (!revealed) return [asked, h('button', { class: 'link', onclick: () => choose(null) }, t('Skip the question'))];
     const isLast = round + 1 === rounds.length;
-    const act = () => this.save({ isRunning: !isLast, round: round + 1, prediction: undefined, notes: {} });
+    const act = () => {
+      this.host.onAct?.();
+      this.save({ isRunning: !isLast, round: round + 1, prediction: undefined, notes: {} });
+    };
     const repeat = () => this.save({ results: results.slice(0, round), notes: {} });
     return [
       asked,
