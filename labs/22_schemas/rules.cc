@@ -5,6 +5,7 @@
 #include "labs/22_schemas/rules.h"
 
 #include <algorithm>
+#include <array>
 
 #include "labs/22_schemas/order_versions.h"
 #include "labs/22_schemas/registry_outage.h"
@@ -363,6 +364,9 @@ constexpr Rule lab_rules[] = {
 }  // namespace order_versions
 
 LabCode schemas_lab() {
+  // The registry's refusal. Python's urllib and requests report only its status.
+  static constexpr auto planned_errors = std::to_array<std::string_view>(
+      {"The grader planned this", "HTTP Error 403", "403 Client Error"});
   static constexpr ErrorProbe probe{.rule = "22.6",
                                     .input = "orders",
                                     .outputs = {"invoices", "unreadable"},
@@ -375,7 +379,8 @@ LabCode schemas_lab() {
           .make_earlier_data = order_versions::data_of,
           .error_probe = &probe,
           .step_checks = schemas_step_checks(),
-          .fixtures = {order_versions::registry_outage}};
+          .fixtures = {order_versions::registry_outage},
+          .planned_errors = planned_errors};
 }
 
 }  // namespace kraftlab
