@@ -3,16 +3,28 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
+#include "broker/base/types.h"
 #include "protocol/api/19_create_topics.h"
 #include "protocol/api/20_delete_topics.h"
 #include "protocol/api/34_alter_replica_log_dirs.h"
 #include "protocol/api/43_elect_leaders.h"
-#include "protocol/api/44_incremental_alter_configs.h"
 #include "protocol/api/45_alter_partition_reassignments.h"
+#include "tests/sim/admin_settings.h"
+#include "tests/sim/keyed_history.h"
 
 namespace kafka::sim {
+
+namespace {
+
+constexpr int8_t topic_resource = 2;
+constexpr int8_t broker_resource = 4;
+constexpr int8_t set_operation = 0;
+constexpr int8_t delete_operation = 1;
+
+}  // namespace
 
 SimAdmin::SimAdmin(World& world, Wire& wire, Machine machine, std::vector<int32_t> brokers,
                    std::vector<TopicPlan> plans)
@@ -33,6 +45,9 @@ void SimAdmin::create(const TopicPlan& plan) {
   topic.num_partitions = plan.partitions;
   topic.replication_factor = plan.replication_factor;
   topic.configs.push_back({"min.insync.replicas", std::to_string(plan.min_insync)});
+  for (const auto& [name, value] : plan.configs) {
+    topic.configs.push_back({name, value});
+  }
   request.topics.push_back(std::move(topic));
   ask<CreateTopicsRequest, CreateTopicsResponse>(
       some_broker(), request, [this, plan](const Result<CreateTopicsResponse>& answer) {
@@ -63,7 +78,15 @@ void SimAdmin::meddle(int64_t pause_ms_max) {
   });
 }
 
+void SimAdmin::keep_configuring() {
+  if (!stopped_) {
+    configure();
+    after(world_.between(50, 1'500), [this] { keep_configuring(); });
+  }
+}
+
 void SimAdmin::keep_moving() {
+  keeps_moving_ = true;
   if (!stopped_) {
     move_directory();
     after(world_.between(20, 200), [this] { keep_moving(); });
@@ -90,12 +113,8 @@ void SimAdmin::change_something() {
     case 7:
       move_leader();
       break;
-    case 8:
-    case 9:
-      move_directory();
-      break;
     default:
-      configure();
+      move_directory();
   }
 }
 
@@ -173,15 +192,20 @@ void SimAdmin::move_leader() {
 // To the other log directory of its broker, or to the one where it is. A broker with one directory
 // knows no other.
 void SimAdmin::move_directory() {
-  const TopicPlan& plan = plans_[world_.random().below(plans_.size())];
-  const auto index =
-      static_cast<int32_t>(world_.random().below(static_cast<uint64_t>(plan.partitions)));
-  const PartitionView* view = partition(plan.name, index);
+  constexpr std::array others = {compacted_topic, offsets_topic, transactions_topic,
+                                 share_state_topic};
+  const std::string name(world_.one_in(3) ? others[world_.random().below(others.size())]
+                                          : plans_[world_.random().below(plans_.size())].name);
+  if (topic(name) == nullptr) {
+    return;
+  }
+  const auto index = static_cast<int32_t>(world_.random().below(topic(name)->partitions.size()));
+  const PartitionView* view = partition(name, index);
   if (view == nullptr || view->replicas.empty()) {
     return;
   }
   AlterReplicaLogDirsRequest request;
-  request.dirs.push_back({world_.one_in(2) ? "/data" : "/more", {{plan.name, {index}}}});
+  request.dirs.push_back({world_.one_in(2) ? "/data" : "/more", {{name, {index}}}});
   ask<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
       view->replicas[world_.random().below(view->replicas.size())], request,
       [](const Result<AlterReplicaLogDirsResponse>&) {});
@@ -196,15 +220,61 @@ void SimAdmin::elect() {
 }
 
 void SimAdmin::configure() {
-  const TopicPlan& plan = plans_[world_.random().below(plans_.size())];
+  const AdminSetting& setting =
+      admin_settings()[world_.random().below(admin_settings().size())];
+  if (keeps_moving_ && setting.name.starts_with("replica.alter.log.dirs")) {
+    return;
+  }
+  const int32_t broker = some_broker();
+  IncrementalAlterConfigsRequest::AlterConfigsResource resource{.resource_type = broker_resource};
+  if (setting.scope == SettingScope::Topic) {
+    resource = {topic_resource, plans_[world_.random().below(plans_.size())].name, {}};
+  } else if (setting.scope == SettingScope::CompactedTopic) {
+    resource = {topic_resource, std::string(compacted_topic), {}};
+  } else if (setting.scope == SettingScope::Broker && world_.one_in(3)) {
+    resource.resource_name = std::to_string(broker);
+  }
+  resource.configs.push_back({std::string(setting.name), set_operation, setting.draw_value(world_)});
+  if (world_.one_in(8)) {
+    resource.configs.back() = {std::string(setting.name), delete_operation, std::nullopt};
+  }
+  world_.trace(fmt::format("{}={} for '{}'", setting.name,
+                           resource.configs.back().value.value_or("(default)"),
+                           resource.resource_name));
+  alter(broker, std::move(resource), [] {});
+}
+
+void SimAdmin::stop() {
+  stopped_ = true;
+  IncrementalAlterConfigsRequest::AlterConfigsResource resource{.resource_type = broker_resource};
+  for (const AdminSetting& setting : admin_settings()) {
+    if (setting.scope == SettingScope::Throttle) {
+      resource.configs.push_back({std::string(setting.name), set_operation, "1000000000"});
+    }
+  }
+  after(retry_ms, [this, resource] { alter(some_broker(), resource, [this] { stop(); }); });
+}
+
+// A value that is refused would test nothing.
+void SimAdmin::alter(int32_t broker, IncrementalAlterConfigsRequest::AlterConfigsResource resource,
+                     std::function<void()> on_failure) {
+  const std::string what = "the change of " + resource.configs.front().name;
   IncrementalAlterConfigsRequest request;
-  IncrementalAlterConfigsRequest::AlterConfigsResource resource;
-  resource.resource_type = 2;
-  resource.resource_name = plan.name;
-  resource.configs.push_back({"segment.ms", 0, std::to_string(world_.between(2'000, 60'000))});
   request.resources.push_back(std::move(resource));
   ask<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-      some_broker(), request, [](const Result<IncrementalAlterConfigsResponse>&) {});
+      broker, request,
+      [this, what,
+       on_failure = std::move(on_failure)](const Result<IncrementalAlterConfigsResponse>& answer) {
+        const auto error = answer ? static_cast<ErrorCode>(answer->responses.at(0).error_code)
+                                  : answer.error().code;
+        if (error == ErrorCode::InvalidConfig || error == ErrorCode::InvalidRequest) {
+          unexpected_error(what, error);
+        }
+        if (error != ErrorCode::None) {
+          on_failure();
+        }
+      },
+      "settings");
 }
 
 }  // namespace kafka::sim

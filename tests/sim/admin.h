@@ -1,5 +1,5 @@
 // SimAdmin: makes the topics of the run, and then changes what can be changed under traffic: topics
-// come and go, replicas are reassigned, leaders elected, configurations altered.
+// come and go, replicas are reassigned and moved, leaders elected, settings altered (admin_settings.h).
 #pragma once
 
 #include <cstdint>
@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "broker/config/properties.h"
+#include "protocol/api/44_incremental_alter_configs.h"
 #include "tests/sim/client.h"
 
 namespace kafka::sim {
@@ -17,6 +19,7 @@ struct TopicPlan {
   int32_t partitions = 1;
   int16_t replication_factor = 1;
   int32_t min_insync = 1;
+  ConfigMap configs = {};  // the others
 };
 
 class SimAdmin final : public SimClient {
@@ -27,7 +30,8 @@ class SimAdmin final : public SimClient {
   void start();
   void meddle(int64_t pause_ms_max);  // from now on something is changed every so often
   void keep_moving();                 // and many times a second a replica changes its directory
-  void stop() { stopped_ = true; }
+  void keep_configuring();            // and about once a second a setting changes
+  void stop();                        // lifts the throttles
   bool topics_are_there() const { return there_.size() == plans_.size(); }
 
  private:
@@ -42,12 +46,15 @@ class SimAdmin final : public SimClient {
   void move_leader();
   void move_directory();
   void configure();
+  void alter(int32_t broker, IncrementalAlterConfigsRequest::AlterConfigsResource resource,
+             std::function<void()> on_failure);
 
   std::vector<int32_t> brokers_;
   std::vector<TopicPlan> plans_;
   std::set<std::string> there_;
   std::vector<std::string> short_lived_;
   int last_topic_ = 0;
+  bool keeps_moving_ = false;
   bool stopped_ = false;
 };
 

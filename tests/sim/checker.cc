@@ -57,8 +57,7 @@ void Checker::after_event(SimMachine& machine) {
 }
 
 void Checker::check_partition(SimMachine& machine, Partition& partition) {
-  const TopicIdPartition key = partition.key();
-  Seen& seen = seen_[{machine.address, key}];
+  Seen& seen = seen_[{machine.address, partition.key()}];
   if (seen.life != machine.life) {
     seen = {};
     seen.life = machine.life;
@@ -66,7 +65,22 @@ void Checker::check_partition(SimMachine& machine, Partition& partition) {
   check_epochs(machine, partition, seen);
   check_log(machine, partition, seen);
   check_copy(machine, partition, seen);
+  const size_t needed = needed_in_sync(partition);
+  if (needed < seen.needed_in_sync && needed == partition.isr().committed().size() &&
+      partition.is_leader() && seen.high_watermark < seen.log_end) {
+    world_.reach(Situation::MinIsrLoweredForWaitingRecords);
+  }
   check_laggards(machine, partition, seen);
+  check_commits(machine, partition, seen);
+  check_group_reads(machine, partition, seen);
+  check_high_watermark(machine, partition, seen);
+  seen.needed_in_sync = needed;
+  if (may_be_compacted(partition)) {
+    check_compacted(machine, partition, seen.compacted);
+  }
+}
+
+void Checker::check_high_watermark(SimMachine& machine, Partition& partition, Seen& seen) {
   const int64_t high_watermark = partition.high_watermark();
   if (high_watermark > partition.log().log_end_offset()) {
     broken("high watermark <= log end", machine, partition, "it is above");
@@ -86,7 +100,7 @@ void Checker::check_partition(SimMachine& machine, Partition& partition) {
   if (high_watermark == seen.high_watermark && !is_new_leader) {
     return;
   }
-  Truth& truth = truths_[key];
+  Truth& truth = truths_[partition.key()];
   if (partition.is_leader()) {
     check_counted(machine, partition);
     check_leader(machine, partition, truth, seen);
@@ -161,7 +175,7 @@ void Checker::check_copy(SimMachine& machine, Partition& partition, Seen& seen) 
   const int64_t end = future == nullptr ? no_offset : future->log().log_end_offset();
   const int64_t before = std::exchange(seen.copy_end, end);
   if (end <= before || before <= partition.log().log_start_offset() ||
-      partition.log().config().compact) {
+      may_be_compacted(partition)) {
     return;
   }
   const auto copied = future->log().read_bytes(before - 1, 1, end);
@@ -172,37 +186,19 @@ void Checker::check_copy(SimMachine& machine, Partition& partition, Seen& seen) 
   }
 }
 
-// Looked for every half of replica.lag.time.max.ms; while a proposal is under way it has done its
-// part. A node that was paused gets its time.
-void Checker::check_laggards(SimMachine& machine, Partition& partition, Seen& seen) {
-  const int64_t now_us = world_.now_us();
-  const bool was_away = now_us - std::exchange(seen.looked_us, now_us) > 500'000;
-  const ReplicaContext& context = machine.node->replicas().context();
-  const int64_t patience_ms = context.lag_time_max_ms * 16 / 10;
-  const auto lags = [&](int32_t id) {
-    const FollowerState* follower = partition.follower(id);
-    return id != machine.id && follower != nullptr &&
-           !follower->is_caught_up(partition.log().log_end_offset(), machine.node->now_ms(),
-                                   patience_ms);
-  };
-  if (was_away || machine.is_stopping || !partition.is_leader() || partition.isr().proposed() ||
-      std::ranges::none_of(partition.isr().committed(), lags)) {
-    seen.lagging_since_us = -1;
-  } else if (seen.lagging_since_us < 0) {
-    seen.lagging_since_us = now_us;
-  } else if (now_us - seen.lagging_since_us > (context.lag_time_max_ms / 2 + 500) * 1000) {
-    broken("a leader lets go of who lags", machine, partition,
-           fmt::format("for {} us", now_us - seen.lagging_since_us));
-  }
-}
-
 // A new leader's high watermark may be behind what is committed, but the start of its epoch is not. Whether
 // a replica below it lacks something is a matter of luck: this rule needs none.
 void Checker::check_proposal(SimMachine& machine, Partition& leader) {
   for (const int32_t id : *leader.isr().proposed()) {
     const FollowerState* follower = leader.follower(id);
-    if (follower != nullptr && !leader.isr().holds(id) &&
-        follower->log_end_offset < leader.epoch_start_offset()) {
+    if (follower == nullptr || leader.isr().holds(id)) {
+      continue;
+    }
+    if (const int64_t ago_ms = machine.node->now_ms() - follower->last_fetch_ms; ago_ms > 0) {
+      broken("a follower that is proposed for the ISR has just fetched", machine, leader,
+             fmt::format("node {} fetched {} ms ago", id, ago_ms));
+    }
+    if (follower->log_end_offset < leader.epoch_start_offset()) {
       broken("who is proposed for the ISR has reached the leader's epoch", machine, leader,
              fmt::format("node {} is at {}, and the epoch began at {}", id,
                          follower->log_end_offset, leader.epoch_start_offset()));
@@ -238,9 +234,10 @@ void Checker::check_leader(SimMachine& machine, Partition& partition, Truth& tru
     return;
   }
   const auto in_sync = partition.isr().committed().size();
-  const auto needed =
-      static_cast<size_t>(std::min<int64_t>(partition.topic().config->min_insync_replicas,
-                                            static_cast<int64_t>(partition.replicas().size())));
+  size_t needed = needed_in_sync(partition);
+  if (seen.needed_in_sync > 0) {  // this event may have raised it afterwards
+    needed = std::min(needed, seen.needed_in_sync);
+  }
   if (seen.high_watermark < partition.high_watermark() && in_sync < needed) {
     broken("the high watermark waits for min.insync.replicas", machine, partition,
            fmt::format("it moved from {} with {} in sync of {} needed", seen.high_watermark,
@@ -272,8 +269,8 @@ void Checker::commit(SimMachine& machine, Partition& partition, Truth& truth) {
       if (name.topic == share_state_topic) {
         on_share_state(batch);
       }
-      if (partition.log().config().compact) {
-        note_records(batch, truth);
+      if (may_be_compacted(partition)) {
+        truth.keyed.add(batch);
       }
       if (name.topic == "__consumer_offsets") {
         note_offsets(batch);
@@ -289,7 +286,7 @@ void Checker::commit(SimMachine& machine, Partition& partition, Truth& truth) {
 void Checker::check_sequence(SimMachine& machine, Partition& leader, const BatchView& batch,
                              Truth& truth) const {
   if (!batch.has_producer_id() || batch.is_control() || batch.base_sequence() < 0 ||
-      leader.log().config().compact) {
+      may_be_compacted(leader)) {
     return;
   }
   const auto [known, is_first] =
@@ -305,7 +302,7 @@ void Checker::check_sequence(SimMachine& machine, Partition& leader, const Batch
 void Checker::compare(SimMachine& machine, Partition& partition, const Truth& truth, int64_t from,
                       int64_t to) const {
   to = std::min(to, truth.end);
-  if (partition.log().config().compact) {
+  if (may_be_compacted(partition)) {
     return compare_compacted(machine, partition, truth, from, to);
   }
   if (partition.topic().name == share_state_topic) {  // its coordinator deletes old records

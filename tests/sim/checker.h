@@ -12,9 +12,13 @@
 //               smaller than min.insync.replicas; a replica does not give up what is committed;
 //               who joins the ISR has reached the leader's epoch and has all that is committed; the
 //               leader counts with the whole ISR, and nobody in it is fenced or shutting down; epochs
-//               never go back; a leader does not keep who lags in the ISR; a compacted log has the
-//               last record of each key; a producer's sequences have no gaps; the copy of a replica
-//               that moves has the replica's batches; the whole ISR has what a leader commits
+//               never go back; a leader does not keep who lags in the ISR; a producer's sequences have
+//               no gaps; the copy of a replica that moves has the replica's batches; the whole ISR
+//               has what a leader commits; a follower that is proposed for the ISR has just fetched
+//   compaction  a committed read of each replica gives each key's true value; a log loses no
+//               records after compaction was turned off
+//   progress    with enough replicas in sync, the high watermark reaches their smallest log end; a
+//               group coordinator answers reads, also below min.insync.replicas
 //   clients     what acks=all acknowledged, what a consumer was given, and an offset whose commit
 //               was acknowledged, is committed
 //
@@ -36,10 +40,12 @@
 #include "broker/core/raft/raft.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/history.h"
+#include "tests/sim/keyed_history.h"
 #include "tests/sim/transaction_checker.h"
 
 namespace kafka {
 class BatchView;
+class Log;
 class MetadataImage;
 class Partition;
 struct PartitionImage;
@@ -83,22 +89,33 @@ class Checker {
     friend bool operator==(const BatchId&, const BatchId&) = default;
   };
   static BatchId id_of(const BatchView& batch);
-  struct CommittedRecord {
-    std::string key;
-    std::optional<std::string> value;
-    friend bool operator==(const CommittedRecord&, const CommittedRecord&) = default;
-  };
   struct Truth {
     std::vector<BatchId> batches;
-    // Of a topic with cleanup.policy=compact.
-    std::map<int64_t, CommittedRecord> records;   // by offset
-    std::map<std::string, int64_t> last_of_keys;  // offsets; nothing of aborted transactions
-    std::map<int64_t, std::map<std::string, int64_t>> open_transactions;  // the same, by producer
+    KeyedHistory keyed;  // if it may be compacted
     // By producer id and epoch.
     std::map<std::pair<int64_t, int16_t>, int32_t> last_sequences;
     int64_t end = 0;
     int32_t epoch = -1;                  // the newest that committed something
     std::map<int32_t, int32_t> leaders;  // by epoch
+  };
+  // Something that must not stay true for long. A node that was paused gets its time again.
+  class Condition {
+   public:
+    bool lasts(bool holds, int64_t now_us, int64_t for_us);
+
+   private:
+    int64_t looked_us_ = 0;
+    int64_t since_us_ = -1;
+  };
+  // A log that may be compacted, after its node's last event.
+  struct SeenLog {
+    const Log* log = nullptr;  // another one after a move
+    int64_t end = 0;
+    int64_t bytes = 0;
+    uint32_t truncations = 0;
+    bool compacts = false;
+    bool is_cleaned = false;  // right now
+    int64_t still_us = 0;     // when it was last seen without a move
   };
   // What was seen of a replica in its present life.
   struct Seen {
@@ -109,8 +126,14 @@ class Checker {
     bool proposes = false;                       // an ISR, as leader
     std::vector<BatchId> batches;                // of its log
     int64_t copy_end = no_offset;                // of its future replica, while it moves
-    int64_t looked_us = 0;
-    int64_t lagging_since_us = -1;  // a member of the ISR, and nothing is done about it
+    int64_t log_end = 0;
+    size_t needed_in_sync = 0;
+    bool waited_for_a_candidate = false;  // of the ISR, since the last append
+    int32_t answering_epoch = -1;         // in which its group coordinator has answered
+    SeenLog compacted;
+    Condition keeps_a_laggard;
+    Condition could_commit;
+    Condition refuses_reads;
   };
   // A second or more of a process.
   struct Period {
@@ -171,10 +194,10 @@ class Checker {
   void check_eligible(const MetadataImage& image, const TopicIdPartition& key,
                       const PartitionImage& partition, const InSync& before);
   void check_partition(SimMachine& machine, Partition& partition);
+  void check_high_watermark(SimMachine& machine, Partition& partition, Seen& seen);
   void check_epochs(SimMachine& machine, Partition& partition, Seen& seen);
   void check_log(SimMachine& machine, Partition& partition, Seen& seen);
   void check_copy(SimMachine& machine, Partition& partition, Seen& seen) const;
-  void check_laggards(SimMachine& machine, Partition& partition, Seen& seen);
   void check_proposal(SimMachine& machine, Partition& leader);
   void check_leader(SimMachine& machine, Partition& partition, Truth& truth, Seen& seen);
   void check_replicated(const SimMachine& machine, const Partition& leader) const;
@@ -184,8 +207,15 @@ class Checker {
   void note_offsets(const BatchView& batch);
   void compare(SimMachine& machine, Partition& partition, const Truth& truth, int64_t from,
                int64_t to) const;
+  // checker_progress.cc
+  static size_t needed_in_sync(const Partition& partition);
+  void check_laggards(SimMachine& machine, Partition& partition, Seen& seen);
+  void check_commits(SimMachine& machine, Partition& partition, Seen& seen);
+  void check_group_reads(SimMachine& machine, Partition& partition, Seen& seen);
   // checker_compaction.cc
-  static void note_records(const BatchView& batch, Truth& truth);
+  static bool may_be_compacted(const Partition& partition);
+  void check_compacted(SimMachine& machine, Partition& partition, SeenLog& seen);
+  void check_values(SimMachine& machine, Partition& partition, const Truth& truth) const;
   void compare_compacted(SimMachine& machine, Partition& partition, const Truth& truth,
                          int64_t from, int64_t to) const;
   [[noreturn]] void broken(std::string rule, const SimMachine& machine, const Partition& partition,

@@ -2,7 +2,8 @@
 // runs, a process: a whole broker/node Node on a SimHost, exactly as kafka-server would run it.
 //
 // A process that ends, whatever the reason, is started again after a while, as a supervisor would.
-// Only the process of a replaced broker is not: another machine has its id.
+// Only the process of a replaced broker is not, because another machine has its id, nor that of a
+// lost one.
 #pragma once
 
 #include <cstdint>
@@ -63,6 +64,7 @@ struct SimMachine {
   Life life = nobody;
   int lives = 0;
   bool is_replaced = false;        // another machine has its id
+  bool is_lost = false;            // it never starts again
   bool stays_down = false;         // until start() is called
   bool is_stopping = false;        // it was asked to end
   bool had_disk_fault = false;     // a process of it may end with an error

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "protocol/control_records.h"
 #include "protocol/record_batch.h"
+#include "tests/sim/aborted_filter.h"
 
 namespace kafka::sim {
 
@@ -16,30 +16,6 @@ namespace {
 constexpr int8_t read_committed = 1;
 
 using AbortedTransactions = std::vector<FetchResponse::AbortedTransaction>;
-
-// Which batches of an answer belong to aborted transactions, as clients find it out.
-class AbortedFilter {
- public:
-  explicit AbortedFilter(AbortedTransactions transactions) : coming_(std::move(transactions)) {
-    std::ranges::sort(coming_, std::greater{}, &FetchResponse::AbortedTransaction::first_offset);
-  }
-
-  bool drops(const BatchView& batch) {
-    while (!coming_.empty() && coming_.back().first_offset <= batch.last_offset()) {
-      open_.insert(coming_.back().producer_id);
-      coming_.pop_back();
-    }
-    if (batch.is_control()) {  // a commit of a producer that is not in open_ changes nothing
-      open_.erase(batch.producer_id());
-      return true;
-    }
-    return batch.is_transactional() && open_.contains(batch.producer_id());
-  }
-
- private:
-  AbortedTransactions coming_;  // the next one last
-  std::set<int64_t> open_;
-};
 
 }  // namespace
 

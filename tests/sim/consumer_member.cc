@@ -219,6 +219,7 @@ void SimConsumerMember::give_up(const std::vector<int32_t>& partitions) {
 
 void SimConsumerMember::fetch_offsets(int run) {
   OffsetFetchRequest request;
+  request.require_stable = true;
   auto& group = request.groups.emplace_back();
   group.group_id = group_;
   group.member_id = member_id_;
@@ -241,7 +242,9 @@ void SimConsumerMember::fetch_offsets(int run) {
         if (run != run_) {
           return;
         }
-        const bool is_well = answer && answer->groups.at(0).error_code == 0;
+        const bool is_well =
+            answer && answer->groups.at(0).error_code == 0 &&
+            !holds_error(*answer, ErrorCode::UnstableOffsetCommit);
         if (!is_well) {  // its epoch may have grown meanwhile
           after(retry_ms, [this, run] {
             if (run == run_) {

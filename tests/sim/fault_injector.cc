@@ -51,6 +51,9 @@ void FaultInjector::strike(const Fault& fault) {
     case FaultKind::ChangeVersion:
       operator_.change_version();
       break;
+    case FaultKind::ChangeMinIsr:
+      change_min_insync(fault);
+      break;
     case FaultKind::Pause:
       cluster_.pause(fault.node, fault.for_us);
       break;

@@ -29,6 +29,10 @@ class FaultInjector {
   void strike(const Fault& fault);
   // Ends all faults: links, disks, nodes that are down or cannot write.
   void heal();
+  // No fault but a full data disk has an effect by then.
+  int64_t calm_from_us() const { return calm_from_us_; }
+  // Does nothing while that is not safe, or while no controller is active.
+  void set_min_insync(const ConfigResource& resource, int32_t replicas);
 
  private:
   static constexpr int64_t recovery_us = 5'000'000;  // until a fault that is over has no effect
@@ -36,6 +40,7 @@ class FaultInjector {
   void kill(const Fault& fault);
   void stop(const Fault& fault, bool is_calm);
   void change_voter(const Fault& fault);
+  void change_min_insync(const Fault& fault);
   void remove_broker(const Fault& fault);
   void replace_broker(const Fault& fault);
   void hang_until_replaced(SimMachine& old, int64_t awake_us);
@@ -61,7 +66,6 @@ class FaultInjector {
   SimOperator operator_{world_, wire_, cluster_};
   int strikes_ = 0;
   bool power_was_lost_ = false;
-  // No fault but a full data disk has an effect by then.
   int64_t calm_from_us_ = world_.now_us() + recovery_us;
 };
 

@@ -1,10 +1,13 @@
-// FaultInjector: an operator changes the voters, or removes or replaces a broker.
+// FaultInjector: an operator changes the voters or min.insync.replicas, or removes or replaces a broker.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "broker/core/controller/controller.h"
 #include "broker/core/controller/kraft.h"
 #include "tests/sim/fault_injector.h"
 
@@ -32,6 +35,41 @@ void FaultInjector::change_voter(const Fault& fault) {
       fmt::format("** node {} hangs before node {} is removed", followers[0], followers[1]));
   cluster_.pause(followers[0], silence_us + 200'000);
   world_.at(at_us, nobody, [this, id = followers[1]] { operator_.change_voter(id); });
+}
+
+void FaultInjector::change_min_insync(const Fault& fault) {
+  const Node* active = who_knows();
+  if (active == nullptr) {
+    return;
+  }
+  const auto& topics = active->image().topics();
+  ConfigResource resource{ConfigResourceType::Broker, ""};
+  if (const auto index = world_.between(-2, std::ssize(topics) - 1); index >= 0) {
+    resource = {ConfigResourceType::Topic, std::next(topics.begin(), index)->first};
+  }
+  set_min_insync(resource, static_cast<int32_t>(1 + fault.draw % 2));
+}
+
+// The change clears the ELRs. As in Apache Kafka, a partition whose ISR is empty at that moment can
+// only get a leader by an unclean election. A request could arrive at such a moment.
+void FaultInjector::set_min_insync(const ConfigResource& resource, int32_t replicas) {
+  Node* active = who_knows();
+  if (active == nullptr) {
+    return;
+  }
+  cluster_.machine(active->config().node_id).loop->post([this, active, resource, replicas] {
+    const auto has_empty_isr = [](const auto& topic) {
+      return std::ranges::any_of(topic.second.partitions,
+                                 [](const PartitionImage& one) { return one.isr.empty(); });
+    };
+    if (who_knows() != active || std::ranges::any_of(active->image().topics(), has_empty_isr)) {
+      return;
+    }
+    world_.trace(fmt::format("** min.insync.replicas={} for '{}'", replicas, resource.name));
+    const ConfigAlteration change{resource, {{"min.insync.replicas", std::to_string(replicas)}}};
+    active->commit(active->controller().decide_alter_configs({change}, false).records,
+                   [](const Result<>&) {});
+  });
 }
 
 // Not by a request: one that is delayed or repeated would unregister the broker's next start.

@@ -41,6 +41,7 @@ constexpr std::array<KindInfo, fault_kinds> kinds{{
     {"changed settings", 2, 300'000, 2'000'000},
     {"replaced broker", 2, 1'000'000, 8'000'000},
     {"changed version", 5, 0, 0},
+    {"changed min ISR", 12, 0, 0},
 }};
 
 // Until a broker whose disk has room again is back (broker/node/storage/failed_directories.cc).
@@ -99,6 +100,8 @@ std::vector<FaultKind> draw_kinds(Random& random) {
   if (std::ranges::count(present, FaultKind::PowerLoss) == 0 &&
       std::ranges::count(present, FaultKind::ChangedFiles) == 0) {
     std::erase(present, FaultKind::ReplaceBroker);
+  } else {
+    std::erase(present, FaultKind::ChangeMinIsr);
   }
   if (present.empty()) {
     present = {FaultKind::Kill, FaultKind::CutOneWay};

@@ -41,8 +41,9 @@ enum class FaultKind : uint8_t {
   // A broker hangs, and another machine takes its id. Then the old process wakes up for a while.
   ReplaceBroker,
   ChangeVersion,  // metadata.version goes up or down; kraft.version or ELR goes up
+  ChangeMinIsr,   // min.insync.replicas of a topic or of the cluster becomes 1 or 2
 };
-inline constexpr size_t fault_kinds = 24;
+inline constexpr size_t fault_kinds = 25;
 
 struct Fault {
   int64_t at_us = 0;

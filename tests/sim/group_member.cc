@@ -202,6 +202,7 @@ void SimGroupMember::fetch_offsets(int run) {
       return;
     }
     OffsetFetchRequest request;
+    request.require_stable = true;  // as the Java consumer; others may get an older offset
     OffsetFetchRequest::OffsetFetchRequestGroup group;
     group.group_id = group_;
     OffsetFetchRequest::OffsetFetchRequestTopics of_topic{topic_name_, view->id, {}};

@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
+#include "broker/core/controller/broker_ids.h"
 #include "broker/core/controller/image.h"
 #include "broker/core/replica/replica_table.h"
 
@@ -15,7 +18,11 @@ bool topics_have_healed(Cluster& cluster, std::string& why) {
     return false;
   }
   const MetadataImage& image = node->image();
+  const auto is_lost = [&](int32_t id) { return cluster.machine(id).is_lost; };
   for (const int32_t id : cluster.brokers()) {
+    if (is_lost(id)) {
+      continue;
+    }
     const BrokerImage* broker = image.broker(id);
     if (broker == nullptr || !broker->usable()) {
       why = fmt::format("broker {} is fenced", id);
@@ -29,8 +36,13 @@ bool topics_have_healed(Cluster& cluster, std::string& why) {
   for (const auto& [name, topic] : image.topics()) {
     for (size_t i = 0; i < topic.partitions.size(); ++i) {
       const PartitionImage& partition = topic.partitions[i];
-      if (partition.leader < 0 || partition.isr.size() != partition.replicas.size() ||
-          !partition.adding_replicas.empty() || !partition.removing_replicas.empty()) {
+      const bool has_whole_isr = std::ranges::all_of(partition.replicas, [&](int32_t id) {
+        return contains(partition.isr, id) != is_lost(id);
+      });
+      const bool is_reassigned =
+          !(partition.adding_replicas.empty() && partition.removing_replicas.empty()) &&
+          std::ranges::none_of(partition.replicas, is_lost);
+      if (partition.leader < 0 || !has_whole_isr || is_reassigned) {
         why = fmt::format("{}-{}: leader {}, replicas {}, ISR {}, adding {}, removing {}", name, i,
                           partition.leader, partition.replicas, partition.isr,
                           partition.adding_replicas, partition.removing_replicas);
@@ -43,6 +55,9 @@ bool topics_have_healed(Cluster& cluster, std::string& why) {
 
 bool nodes_have_caught_up(Cluster& cluster, int64_t offset, std::string& why) {
   for (const auto& [id, machine] : cluster.machines()) {
+    if (machine.is_lost) {
+      continue;
+    }
     if (!machine.node) {
       why = fmt::format("node {} is down", id);
       return false;

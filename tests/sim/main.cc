@@ -11,10 +11,12 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "broker/io/log_format.h"
 #include "tests/sim/quorum/quorum_run.h"
+#include "tests/sim/scenarios.h"
 #include "tests/sim/seed_processes.h"
 #include "tests/sim/shrink.h"
 #include "tests/sim/simulation.h"
@@ -37,6 +39,9 @@ constexpr std::string_view usage =
     "  --moves        replicas move between two log directories all the time\n"
     "  --replays      the only faults are clean stops and repeated requests\n"
     "  --damage       the only faults are files that change while their broker is down\n"
+    "  --lost-broker  after the faults, a broker dies and never returns\n"
+    "  --scenario S   the shape and the faults of a scenario in tests/sim/scenario_seeds.txt\n"
+    "  --pin          find a new seed for each scenario whose seed no longer reaches it\n"
     "  --quorum       the fast simulation: the metadata quorum alone, with faults of its own\n"
     "  --jobs N       run N seeds in parallel processes (1)\n"
     "  --shrink       remove faults from a failing seed as long as it still fails\n"
@@ -54,6 +59,8 @@ struct Arguments {
   bool one_seed = false;
   bool shrink = false;
   bool quorum = false;
+  bool pin = false;
+  std::string scenario;
   double budget_s = 0;
   double hunt_s = 0;
   uint64_t hunted_min = 1;  // seeds
@@ -89,6 +96,15 @@ bool take_value(Arguments& arguments, std::string_view name, std::string_view va
   if (name == "--shape") {
     arguments.run.shape = value;
     return true;
+  }
+  if (name == "--scenario") {
+    const std::vector<Scenario> all = scenarios();
+    const auto named = std::ranges::find(all, value, &Scenario::name);
+    if (named != all.end()) {
+      arguments.scenario = value;
+      arguments.run.trace = std::exchange(arguments.run, named->options).trace;
+    }
+    return named != all.end();
   }
   if (name == "--jobs") {
     return read_number(value, arguments.jobs) && arguments.jobs >= 1;
@@ -126,6 +142,10 @@ std::optional<Arguments> parse(int count, char** values, int& exit_code) {
       arguments.run.replays = true;
     } else if (word == "--damage") {
       arguments.run.damage = true;
+    } else if (word == "--lost-broker") {
+      arguments.run.loses_broker = true;
+    } else if (word == "--pin") {
+      arguments.pin = true;
     } else if (word == "--trace") {
       arguments.run.trace = true;
     } else if (i + 1 < count && take_value(arguments, word, values[i + 1])) {
@@ -138,7 +158,8 @@ std::optional<Arguments> parse(int count, char** values, int& exit_code) {
   }
   const RunOptions& run = arguments.run;
   if (arguments.quorum && (arguments.shrink || run.moves || run.replays || run.damage ||
-                           !run.shape.empty() || run.seconds != RunOptions().seconds)) {
+                           run.loses_broker || !run.shape.empty() ||
+ run.seconds != RunOptions().seconds)) {
     fmt::print(stderr, "kraftlab-sim: with --quorum, the seed alone decides the run\n");
     exit_code = 2;
     return std::nullopt;
@@ -165,9 +186,13 @@ std::string command_for(const Arguments& arguments, uint64_t seed) {
   if (arguments.quorum) {
     return fmt::format("{} --quorum --seed {}", arguments.program, seed);
   }
-  return fmt::format("{} --seed {} --seconds {}{}{}{}{}", arguments.program, seed, run.seconds,
+  if (!arguments.scenario.empty()) {
+    return fmt::format("{} --scenario {} --seed {}", arguments.program, arguments.scenario, seed);
+  }
+  return fmt::format("{} --seed {} --seconds {}{}{}{}{}{}", arguments.program, seed, run.seconds,
                      run.shape.empty() ? "" : " --shape " + run.shape, run.moves ? " --moves" : "",
-                     run.replays ? " --replays" : "", run.damage ? " --damage" : "");
+                     run.replays ? " --replays" : "", run.damage ? " --damage" : "",
+                     run.loses_broker ? " --lost-broker" : "");
 }
 
 // A failing seed once more, with its story; the run is the same.
@@ -327,6 +352,9 @@ int main(int count, char** values) {
   const auto arguments = parse(count, values, exit_code);
   if (!arguments) {
     return exit_code;
+  }
+  if (arguments->pin) {
+    return pin_seeds() ? 0 : 1;
   }
   return arguments->hunt_s > 0 ? hunt(*arguments) : run_all(*arguments);
 }

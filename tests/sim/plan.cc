@@ -64,6 +64,7 @@ void draw_times(Random& draw, ClusterPlan& plan) {
     plan.early_nodes_wait_an_hour = draw.below(4) != 0;
   }
   plan.ends_with_an_hour = draw.below(4) == 0;
+  plan.loses_broker = draw.below(5) == 0;
 }
 
 }  // namespace

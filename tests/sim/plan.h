@@ -25,6 +25,7 @@ struct ClusterPlan {
   // Some nodes start first, and wait this long for the others. 0: all start together.
   int64_t head_start_us = 0;
   bool early_nodes_wait_an_hour = false;  // in addition
+  bool loses_broker = false;              // after the faults (lost_broker.h)
   bool ends_with_an_hour = false;         // without clients
 };
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <memory>
+#include <utility>
 
 #include "broker/base/check.h"
 #include "broker/core/coordinator/partition_of_key.h"
@@ -19,6 +20,7 @@
 #include "tests/sim/health.h"
 #include "tests/sim/history.h"
 #include "tests/sim/long_waits.h"
+#include "tests/sim/lost_broker.h"
 #include "tests/sim/plan.h"
 #include "tests/sim/producer.h"
 #include "tests/sim/share_group.h"
@@ -133,6 +135,11 @@ ClusterPlan Simulation::make_cluster() {
     plan.settings.second_directory = true;
     plan.settings.properties.erase("replica.alter.log.dirs.io.max.bytes.per.second");
   }
+  if (options_.adjust != nullptr) {
+    options_.adjust(plan.settings);
+  }
+  plan.loses_broker = plan.settings.shape.broker_count() > 1 &&
+                      (options_.loses_broker || (plan.loses_broker && options_.script.empty()));
   shape_ = plan.settings.shape.name;
   wire_.set_latency(plan.latency_us_min, plan.latency_us_max);
   wire_.set_buffers(plan.buffer_bytes);
@@ -155,6 +162,13 @@ void Simulation::make_clients() {
                          draw_min_insync(draw_, has_power_losses())};
   std::vector<TopicPlan> topics = plans_;
   topics.push_back(ledger);
+  topics.push_back({std::string(compacted_topic),
+                    1,
+                    static_cast<int16_t>(copies),
+                    draw_min_insync(draw_, has_power_losses()),
+                    {{"cleanup.policy", "compact"},
+                     {"segment.ms", std::to_string(drawn(500, 3'000))},
+                     {"delete.retention.ms", std::to_string(drawn(0, 3'000))}}});
   admin_ = std::make_unique<SimAdmin>(world_, wire_, next_machine(), brokers, topics);
   const int64_t count = drawn(2, 4);
   for (int i = 0; i < count; ++i) {
@@ -256,8 +270,15 @@ void Simulation::run() {
   };
   make_faults();
   world_.at(world_.now_us() + 300'000, nobody, [this] { begin_traffic(); });
+  if (options_.stop_after_s > 0) {
+    return world_.run_until(world_.now_us() + options_.stop_after_s * 1'000'000);
+  }
   world_.run_until(heal_us_);
   heal();
+  if (plan.loses_broker) {
+    lose_a_broker(world_, *cluster_, *injector_);
+    run_us_ += world_.now_us() - std::exchange(heal_us_, world_.now_us());
+  }
   world_.run_until(heal_us_ + (run_us_ - heal_us_) * 6 / 10);
   quieten();
   finish();
@@ -281,8 +302,10 @@ void Simulation::begin_traffic() {
   consumer_group_->start();
   share_group_->start();
   const int64_t pause_ms_max = draw_.below(4) == 0 ? 400 : 3'000;
-  world_.at(world_.now_us() + 2'000'000, nobody,
-            [this, pause_ms_max] { admin_->meddle(pause_ms_max); });
+  world_.at(world_.now_us() + 2'000'000, nobody, [this, pause_ms_max] {
+    admin_->meddle(pause_ms_max);
+    admin_->keep_configuring();
+  });
   if (options_.moves) {
     admin_->keep_moving();
   }

@@ -6,6 +6,7 @@
 //                      producers, consumers, a group, an administrator          all must work
 //
 // Before that, some nodes may wait for the others, and afterwards an hour may pass without clients.
+// When all has healed, a broker may die for good, and the last quarter begins again without it.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +18,8 @@
 
 namespace kafka::sim {
 
+struct ClusterSettings;
+
 struct RunOptions {
   uint64_t seed = 1;
   int64_t seconds = 60;
@@ -26,7 +29,10 @@ struct RunOptions {
   bool moves = false;        // replicas move between two log directories all the time
   bool replays = false;      // the only faults are clean stops and repeated requests
   bool damage = false;       // the only faults are changed files
+  bool loses_broker = false;  // a broker never returns; otherwise the seed decides
   std::vector<Fault> script = {};  // the faults; empty: the seed decides
+  void (*adjust)(ClusterSettings&) = nullptr;  // changes what the seed has drawn
+  int64_t stop_after_s = 0;  // of traffic, without the final checks; 0: the whole run
 };
 
 struct Outcome {

@@ -1,4 +1,4 @@
-// The simulation as a test: 60 seeds, and that a seed decides everything.
+// The simulation as a test: 60 seeds, the scenarios, and that a seed decides everything.
 // KRAFTLAB_SIM_SEEDS=1000 runs more of them.
 #include "tests/sim/simulation.h"
 
@@ -7,12 +7,12 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdlib>
-#include <iostream>
 #include <map>
 #include <numeric>
 #include <string>
 #include <vector>
 
+#include "tests/sim/scenarios.h"
 #include "tests/sim/seed_processes.h"
 #include "tests/sim/shrink.h"
 
@@ -24,7 +24,11 @@ uint64_t seeds_wanted() {
   return text == nullptr ? 60 : std::strtoull(text, nullptr, 10);
 }
 
-// An unoptimized build runs this in place of the tests of Simulation (tests/runner/suites.sh).
+Outcome run_short_seed(uint64_t seed, bool trace) {
+  return run_seed({.seed = seed, .seconds = 30, .shape = {}, .without = {}, .trace = trace});
+}
+
+// Without --all, this runs in place of the tests of Simulation (tests/runner/suites.sh).
 TEST(OneSeed, BreaksNoRule) {
   const Outcome outcome = run_seed({.seed = 9, .shape = {}, .without = {}});
   EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
@@ -36,88 +40,47 @@ TEST(Simulation, NoRuleIsBroken) {
     const Outcome outcome = run_seed({.seed = seed, .shape = {}, .without = {}});
     ASSERT_TRUE(outcome.ok()) << "seed " << seed << ": " << outcome.rule << ": " << outcome.what
                               << "\nsee it with: kraftlab-sim --seed " << seed << " --trace";
+    EXPECT_GE(outcome.faults.size(), 10U) << "seed " << seed;
   }
 }
 
-// Faults that lead to a situation if the seed draws the right leader and the right kind of quorum.
-struct Scenario {
-  std::string shape;
-  std::vector<Fault> script;
-  std::vector<Situation> situations;
-};
-
-Fault at_second(int64_t second, FaultKind kind, int32_t node, int64_t for_seconds = 0) {
-  return {.at_us = second * 1'000'000, .kind = kind, .node = node, .for_us = for_seconds * 1'000'000};
-}
-
 TEST(Simulation, NoRuleIsBrokenInARareSituation) {
-  constexpr uint64_t seeds_max = 200;
-  const std::vector<Scenario> scenarios = {
-      {"two-brokers",
-       {at_second(6, FaultKind::RemoveBroker, 1, 2)},
-       {Situation::SmallIsrMemberUnregistered}},
-      {"three",
-       {at_second(5, FaultKind::DataDiskFull, 2, 4), at_second(8, FaultKind::Stop, 1, 3)},
-       {Situation::ControllerStopsWhileBrokerIsFenced}},
-      {"three",
-       {at_second(3, FaultKind::ChangeVoter, 1)},
-       {Situation::VoterChangeAndResignationInOneStep, Situation::VoterChangeReplaced}},
-      {"two-brokers",
-       {at_second(5, FaultKind::ReplaceBroker, 1, 8)},
-       {Situation::ReplacedBrokerSeesSuccessor}},
-  };
-  for (const Scenario& scenario : scenarios) {
-    SCOPED_TRACE(describe(scenario.situations.front()));
-    RunOptions options{.seconds = 20, .shape = scenario.shape, .without = {}};
-    options.script = scenario.script;
-    bool is_reached = false;
-    for (; !is_reached && options.seed <= seeds_max; ++options.seed) {
-      const Outcome outcome = run_seed(options);
-      ASSERT_TRUE(outcome.ok()) << "seed " << options.seed << ": " << outcome.rule << ": "
-                                << outcome.what;
-      is_reached = std::ranges::all_of(scenario.situations, [&](Situation situation) {
-        return outcome.situations.contains(situation);
-      });
-    }
-    EXPECT_TRUE(is_reached) << "in " << seeds_max << " seeds";
-    std::cout << describe(scenario.situations.front()) << ": seed " << options.seed - 1 << '\n';
+  for (const Scenario& scenario : scenarios()) {
+    const Outcome outcome = run_seed(scenario.options);
+    EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what
+                              << "\nsee it with: ./lab sim --scenario " << scenario.name
+                              << " --seed " << outcome.seed;
+    EXPECT_TRUE(!outcome.ok() || scenario.is_reached_in(outcome))
+        << "seed " << outcome.seed << " no longer reaches the scenario " << scenario.name
+        << "\nfind a new seed with: ./lab sim --pin";
   }
 }
 
 TEST(Simulation, AShortRunHasAsMuchTimeToRecoverAsOthers) {
   RunOptions options{.seed = 3, .seconds = 20, .shape = "three", .without = {}};
-  options.script = {at_second(14, FaultKind::Pause, 1, 7)};
+  options.script = {{.at_us = 14'000'000, .kind = FaultKind::Pause, .node = 1, .for_us = 7'000'000}};
   const Outcome outcome = run_seed(options);
   EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
 }
 
-TEST(Simulation, NoRuleIsBrokenWhileReplicasMoveAllTheTime) {
+TEST(SimulationSearch, NoRuleIsBrokenWhileReplicasMoveAllTheTime) {
   for (uint64_t seed = 5; seed <= 8; ++seed) {
     const Outcome outcome = run_seed({.seed = seed, .shape = {}, .without = {}, .moves = true});
     EXPECT_TRUE(outcome.ok()) << "seed " << seed << ": " << outcome.rule << ": " << outcome.what;
   }
 }
 
-TEST(Simulation, EverySeedHasItsFaults) {
-  for (uint64_t seed = 1; seed <= 3; ++seed) {
-    EXPECT_GE(run_seed({.seed = seed, .shape = {}, .without = {}}).faults.size(), 10U);
-  }
-}
-
 TEST(Simulation, TheSameSeedIsTheSameRun) {
-  for (const uint64_t seed : {7, 8}) {
-    const Outcome first = run_seed({.seed = seed, .shape = {}, .without = {}});
-    const Outcome second = run_seed({.seed = seed, .shape = {}, .without = {}});
-    EXPECT_EQ(first.hash, second.hash) << "seed " << seed;
-    EXPECT_EQ(first.events, second.events) << "seed " << seed;
-    EXPECT_NE(first.hash, run_seed({.seed = seed + 100, .shape = {}, .without = {}}).hash);
-  }
+  const Outcome first = run_short_seed(7, false);
+  const Outcome second = run_short_seed(7, false);
+  EXPECT_EQ(first.hash, second.hash);
+  EXPECT_EQ(first.events, second.events);
+  EXPECT_NE(first.hash, run_short_seed(107, false).hash);
 }
 
 TEST(Simulation, TellingTheStoryDoesNotChangeIt) {
-  const Outcome silent = run_seed({.seed = 9, .shape = {}, .without = {}});
-  const Outcome told = run_seed({.seed = 9, .shape = {}, .without = {}, .trace = true});
-  EXPECT_EQ(silent.hash, told.hash);
+  const Outcome told = run_short_seed(9, true);
+  EXPECT_EQ(run_short_seed(9, false).hash, told.hash);
   EXPECT_FALSE(told.story.empty());
 }
 

@@ -28,6 +28,11 @@ enum class Situation : uint8_t {
   SmallIsrMemberUnregistered,
   ControllerStopsWhileBrokerIsFenced,
   EligibleReplicaElected,
+  CompactedReplicaMoved,
+  CompactionEndsDuringCleaning,
+  FollowerMissesTombstoneOrMarker,
+  GroupsLoadBelowMinIsr,
+  MinIsrLoweredForWaitingRecords,
   ReplicaTruncated,
 };
 
@@ -47,6 +52,11 @@ inline constexpr auto situation_names = std::to_array<std::string_view>({
     "a member of a small ISR is unregistered",
     "the active controller stops while a running broker is fenced",
     "an eligible leader replica is elected",
+    "a compacted replica has taken over five seconds to move to another directory",
+    "compaction is turned off during a cleaning",
+    "a follower misses a tombstone or a marker",
+    "a group coordinator loads uncommitted records below min.insync.replicas",
+    "min.insync.replicas is lowered while records wait for it",
     "a replica truncates its log",
 });
 static_assert(situation_names.size() == static_cast<size_t>(Situation::ReplicaTruncated) + 1);

@@ -9,10 +9,15 @@
 #include "protocol/api/22_init_producer_id.h"
 #include "protocol/api/26_end_txn.h"
 #include "protocol/record_batch.h"
+#include "tests/sim/keyed_history.h"
 
 namespace kafka::sim {
 
 namespace {
+
+std::optional<BytesView> view_of(const std::optional<std::string>& text) {
+  return text ? std::optional(bytes_of(*text)) : std::nullopt;
+}
 
 template <class Response>
 ErrorCode outcome_of(const Result<Response>& answer) {
@@ -129,7 +134,7 @@ void SimTransactor::begin() {
   if (stopped_) {
     return;
   }
-  if (topic(settings_.topic) == nullptr) {
+  if (topic(settings_.topic) == nullptr || topic(compacted_topic) == nullptr) {
     return after(retry_ms, [this] { refresh([this] { begin(); }); });
   }
   ++run_;
@@ -143,16 +148,20 @@ void SimTransactor::begin() {
   std::map<int32_t, int32_t> sequences;
   for (int64_t count = world_.between(1, 5); count > 0; --count) {
     Batch batch;
+    batch.topic = settings_.topic;
     batch.partition =
         static_cast<int32_t>(world_.random().below(static_cast<uint64_t>(settings_.partitions)));
     batch.sequence = sequences[batch.partition];
     for (int64_t records = world_.between(1, 3); records > 0; --records) {
-      batch.values.push_back(
-          history_.add_record(transaction_, {topic(settings_.topic)->id, batch.partition}));
+      batch.records.push_back(
+          {{}, history_.add_record(transaction_, {topic(batch.topic)->id, batch.partition})});
     }
-    sequences[batch.partition] += static_cast<int32_t>(batch.values.size());
-    taken_ += static_cast<int64_t>(batch.values.size());
+    sequences[batch.partition] += static_cast<int32_t>(batch.records.size());
+    taken_ += static_cast<int64_t>(batch.records.size());
     batches_.push_back(std::move(batch));
+  }
+  if (world_.one_in(2)) {
+    batches_.push_back(draw_keyed_batch());
   }
   if (world_.keeps_whole_trace()) {
     world_.trace(fmt::format("{} begins transaction {} as {}/{} at {} of its input", name_,
@@ -162,10 +171,23 @@ void SimTransactor::begin() {
   write(0);
 }
 
+// The values are long enough for the throttles of the cleaner and of moves to have an effect.
+SimTransactor::Batch SimTransactor::draw_keyed_batch() {
+  Batch batch{.topic = std::string(compacted_topic), .records = {}};
+  for (int64_t records = world_.between(1, 3); records > 0; --records) {
+    Record record{.key = fmt::format("account-{}", world_.between(1, 40)), .value = {}};
+    if (!world_.one_in(3)) {
+      record.value = fmt::format("{:<300}", transaction_);
+    }
+    batch.records.push_back(std::move(record));
+  }
+  return batch;
+}
+
 void SimTransactor::write(size_t index) {
   doing_ = "writes";
   const Batch& batch = batches_[index];
-  const PartitionView* view = partition(settings_.topic, batch.partition);
+  const PartitionView* view = partition(batch.topic, batch.partition);
   const auto try_again = [this, index, run = run_] {
     if (run == run_) {
       write(index);
@@ -180,22 +202,21 @@ void SimTransactor::write(size_t index) {
   fields.producer_epoch = producer_.epoch;
   fields.base_sequence = batch.sequence;
   BatchBuilder builder(fields);
-  for (const std::string& value : batch.values) {
-    builder.add(SimClocks::epoch_ms + world_.now_ms(), std::nullopt,
-                BytesView(reinterpret_cast<const uint8_t*>(value.data()), value.size()));
+  for (const Record& record : batch.records) {
+    builder.add(SimClocks::epoch_ms + world_.now_ms(), view_of(record.key), view_of(record.value));
   }
   ProduceRequest request;
   request.transactional_id = settings_.transactional_id;
   request.acks = -1;
   request.timeout_ms = 2'000;
   ProduceRequest::TopicProduceData data;
-  data.name = settings_.topic;
-  data.topic_id = topic(settings_.topic)->id;
+  data.name = batch.topic;
+  data.topic_id = topic(batch.topic)->id;
   data.partition_data.push_back({batch.partition, Records::of(builder.build())});
   request.topic_data.push_back(std::move(data));
   if (world_.keeps_whole_trace()) {
     world_.trace(fmt::format("{} sends sequence {} of {}-{} to broker {}", name_, batch.sequence,
-                             settings_.topic, batch.partition, view->leader));
+                             batch.topic, batch.partition, view->leader));
   }
   ask<ProduceRequest, ProduceResponse>(
       view->leader, request,
@@ -228,7 +249,7 @@ void SimTransactor::on_written(size_t index, int32_t broker,
       return begin_anew();
     case ErrorCode::OutOfOrderSequenceNumber:
       // A deposed leader lacks the batches that its successor took. Clients abort then.
-      if (history_.leads({topic(settings_.topic)->id, batches_[index].partition}, broker)) {
+      if (history_.leads({topic(batches_[index].topic)->id, batches_[index].partition}, broker)) {
         unexpected_error("Produce", error);
       }
       [[fallthrough]];

@@ -11,11 +11,14 @@
 // the topic. So a position that is committed without the records, or the other way round, is a record
 // that is missing in the topic or is there twice.
 //
-// What may be read of it is in transaction_history.h.
+// Half of the transactions also write or delete keys of the compacted topic.
+//
+// What may be read of it is in transaction_history.h and keyed_history.h.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,10 +61,15 @@ class SimTransactor final : public SimClient {
   std::string state() const;
 
  private:
+  struct Record {
+    std::optional<std::string> key;
+    std::optional<std::string> value;
+  };
   struct Batch {
+    std::string topic;
     int32_t partition = 0;
     int32_t sequence = 0;
-    std::vector<std::string> values;
+    std::vector<Record> records;
   };
   using Step = void (SimTransactor::*)();
 
@@ -76,6 +84,7 @@ class SimTransactor final : public SimClient {
   TxnOffsetCommitRequest position_request(const ProducerIdentity& producer, int64_t position) const;
 
   void begin();
+  Batch draw_keyed_batch();
   void write(size_t batch);
   void on_written(size_t batch, int32_t broker, const Result<ProduceResponse>& answer);
   void end();
