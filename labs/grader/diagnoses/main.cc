@@ -151,9 +151,9 @@ Result<> ask_brokers(const kafka::HostPort& address, const kafka::NetworkConfig&
   TRY(ask_for_settings(link, metadata, traffic));
   for (const auto& broker : metadata.brokers) {
     // The only broker is the one at hand, even if it advertises a wrong address.
-    auto own = metadata.brokers.size() == 1
-                   ? Result<kafka::BrokerLink>(std::move(link))
-                   : kafka::BrokerLink::open({broker.host, broker.port}, network, response_ms_max);
+    const kafka::HostPort advertised{broker.host, broker.port};
+    auto own = kafka::BrokerLink::open(metadata.brokers.size() == 1 ? address : advertised, network,
+                                       response_ms_max);
     if (own && ask_for_offsets(*own, traffic, traffic.cluster)) {
       traffic.cluster.nodes.insert(broker.node_id);
     }
