@@ -4,6 +4,7 @@
 
 #include "labs/10_groups/packing.h"
 #include "labs/grader/model/group_view.h"
+#include "labs/grader/model/program_names.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/terms.h"
 #include "protocol/error.h"
@@ -32,8 +33,8 @@ std::vector<Dropout> dropouts_of(const Model& model) {
       model.end ? model.end->began_us + model.end->duration_ms * 1000 : INT64_MAX;
   for (const Leave& left : leaves_of(model)) {
     const auto is_finished_later = [&](const Record& record) {
-      return record.client_id == left.client_id && record.frame > left.frame &&
-             is_slow_parcel(record);
+      return record.frame > left.frame && is_slow_parcel(record) &&
+             program_name(model.run, record) == program_name(model.run, left);
     };
     if (left.rejoined != 0) {
       all.push_back({left, msg("leaves the group and is back at frame {}", left.rejoined), true});

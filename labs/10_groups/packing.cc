@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "labs/grader/model/murmur2.h"
+#include "labs/grader/model/program_names.h"
 
 namespace kraftlab {
 namespace {
@@ -15,15 +16,16 @@ namespace {
 // it has fetched ahead when it loses the partition. So the slow parcel's time begins again when it comes
 // back from another packer, unless this one may have been packing it since: it had `reached` it, or one
 // of its deliveries began with it.
-std::optional<int64_t> in_hands_since(const std::vector<Fetch>& deliveries, const Parcel& parcel,
-                                      const Record& packed, int64_t reached_us) {
+std::optional<int64_t> in_hands_since(const RunData& run, const std::vector<Fetch>& deliveries,
+                                      const Parcel& parcel, const Record& packed,
+                                      int64_t reached_us) {
   std::optional<int64_t> since_us;
   bool was_elsewhere = false;
   for (const Fetch& fetch : deliveries) {
     if (fetch.frame > packed.frame) {
       break;
     }
-    const bool is_own = fetch.client_id == packed.client_id;
+    const bool is_own = program_name(run, fetch) == program_name(run, packed);
     if (is_own && (!since_us || (was_elsewhere && fetch.arrived_us < reached_us))) {
       since_us = fetch.arrived_us;
     }
@@ -89,12 +91,12 @@ std::optional<Hasty> first_hasty(const Model& model) {
     if (place == parcels.end()) {
       continue;
     }
-    const std::string& packer = record.client_id;
+    const std::string packer = program_name(model.run, record);
     reached.try_emplace({packer, place->partition, place->offset + 1}, record.arrived_us);
     const int64_t reached_us =
         reached.try_emplace({packer, place->partition, place->offset}, record.arrived_us)
             .first->second;
-    const auto since_us = in_hands_since(deliveries[parcel], *place, record,
+    const auto since_us = in_hands_since(model.run, deliveries[parcel], *place, record,
                                          takes_ms(parcel) >= slow_ms_min ? reached_us : 0);
     if (!since_us) {
       return Hasty{record.frame, packer, parcel, std::nullopt};

@@ -13,6 +13,7 @@
 #include "labs/10_groups/packing.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/model/murmur2.h"
+#include "labs/grader/model/program_names.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/effects.h"
@@ -100,9 +101,11 @@ RunData make_data(uint64_t seed) {
   return data_of(seed, 6);
 }
 
-bool has_joined(const std::vector<Join>& joins, const std::string& client, uint64_t before) {
-  return std::ranges::any_of(
-      joins, [&](const Join& join) { return join.client_id == client && join.frame < before; });
+bool has_joined(const RunData& run, const std::vector<Join>& joins, const std::string& packer,
+                uint64_t before) {
+  return std::ranges::any_of(joins, [&](const Join& join) {
+    return join.frame < before && program_name(run, join) == packer;
+  });
 }
 
 // The first request that reads parcels or writes packed ones under a name that is no packer's.
@@ -111,11 +114,10 @@ std::optional<Fact> first_nameless(const Model& model) {
   std::ranges::copy(model.fetches_from(parcels_topic), std::back_inserter(facts));
   std::ranges::copy(model.sent(packed_topic), std::back_inserter(facts));
   const auto found = std::ranges::find_if(facts, [&](const Fact& fact) {
-    return fact.program > 0
-               ? model.run.acts.at(static_cast<size_t>(fact.program - 1)).at("CLIENT_ID") !=
-                     fact.client_id
-               : std::ranges::count(model.run.acts, Environment{{"CLIENT_ID", fact.client_id}}) ==
-                     0;
+    return std::ranges::none_of(model.run.acts, [&](const Environment& act) {
+      return is_client_of(act, fact.client_id) &&
+             act.at("CLIENT_ID") == program_name(model.run, fact);
+    });
   });
   return found != facts.end() ? std::optional(*found) : std::nullopt;
 }
@@ -133,7 +135,7 @@ Finding members_join(const Model& model) {
   }
   const auto joins = joins_of(model);
   for (const Fetch& fetch : model.fetches_from(parcels_topic)) {
-    if (!has_joined(joins, fetch.client_id, fetch.frame)) {
+    if (!has_joined(model.run, joins, program_name(model.run, fetch), fetch.frame)) {
       return fail_with({expected,
                         msg("frame {}: {} reads partition {}, and is in no group", fetch.frame,
                             fetch.client_id, fetch.partition),
@@ -146,8 +148,9 @@ Finding members_join(const Model& model) {
   const Exchange* death = model.fault(death_fault);
   for (const Environment& act : model.run.acts) {
     const std::string& client = act.at("CLIENT_ID");
-    const bool was_killed = death != nullptr && death->header.client_id == client;
-    if (was_killed || has_joined(joins, client, UINT64_MAX)) {  // a killed one had no time
+    const bool was_killed =  // and may have had no time
+        death != nullptr && program_name(model.run, model.fact_of(*death)) == client;
+    if (was_killed || has_joined(model.run, joins, client, UINT64_MAX)) {
       continue;
     }
     const bool had_time = model.fault(late_fault) != nullptr && model.end &&

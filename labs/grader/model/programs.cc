@@ -8,6 +8,7 @@
 #include "broker/evidence/registry_client.h"
 #include "labs/grader/model/fetcher_client.h"
 #include "labs/grader/model/parts.h"
+#include "labs/grader/model/program_names.h"
 #include "protocol/api/18_api_versions.h"
 
 namespace kraftlab {
@@ -33,8 +34,7 @@ void read_incarnations(Model& model) {
 
 bool has_client_id(const Model& model, const Incarnation& one, const std::string& client_id) {
   const auto act = static_cast<size_t>(one.program - 1);
-  return act < model.run.acts.size() && model.run.acts[act].contains("CLIENT_ID") &&
-         model.run.acts[act].at("CLIENT_ID") == client_id;
+  return act < model.run.acts.size() && is_client_of(model.run.acts[act], client_id);
 }
 
 // A lab's nodes use listeners of their own, so no program can pose as one by its client id.

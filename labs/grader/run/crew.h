@@ -9,7 +9,7 @@
 // Or together: acts are all started at once, but for those that a fault starts.
 //
 //   mark ... then start N     starts act N (from 1)
-//   stall ..., mute ...       the program whose CLIENT_ID set it off is killed, and stays dead
+//   stall ..., mute ...       the program that set it off is killed, and stays dead
 //
 // In both ways, the fault `crash` (broker/evidence/crashes.h) kills a program at each boundary of its
 // cycle, and its act starts again. A program that ends after the fault `reject` starts again, too, as

@@ -46,9 +46,8 @@ Programs::Programs(const ProgramPlan& plan, const RunData& data)
       acts_(data.acts.empty() ? std::vector<Environment>{{}} : data.acts) {}
 
 bool Programs::has_variable(const Member& member, const std::string& variable) const {
-  return std::ranges::any_of(acts_.at(static_cast<size_t>(member.start.act)), [&](const auto& one) {
-    return one.first + "=" + one.second == variable;
-  });
+  return std::ranges::any_of(
+      act_of(member), [&](const auto& one) { return one.first + "=" + one.second == variable; });
 }
 
 Command Programs::command_of(std::vector<std::string> arguments, Environment variables) const {

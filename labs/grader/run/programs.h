@@ -44,6 +44,9 @@ class Programs {
   // One for each start.
   const std::vector<Member>& members() const { return members_; }
   // Whether its act sets this "NAME=VALUE".
+  const Environment& act_of(const Member& member) const {
+    return acts_.at(static_cast<size_t>(member.start.act));
+  }
   bool has_variable(const Member& member, const std::string& variable) const;
 
   Result<> start(size_t act);

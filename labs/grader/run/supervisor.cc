@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "labs/grader/model/program_names.h"
 #include "labs/grader/run/run_kit.h"
 
 namespace kraftlab {
@@ -65,17 +66,23 @@ Result<> Supervisor::restart_ended(size_t member) {
   return restart(member);
 }
 
-// The program that sent the request, even if it has ended. If that is not known, all running ones
-// that the plan names.
-Supervisor::Members Supervisor::senders_of(const Fired& fired) const {
+// The program that sent the request, even if it has ended. Empty if that is not known.
+Supervisor::Members Supervisor::known_senders_of(const Fired& fired) const {
   const auto& all = programs_.members();
   const auto sender = std::ranges::find(all, fired.process_group,
                                         [](const Member& one) { return one.process.pid(); });
   if (sender != all.end()) {
     return Members{static_cast<size_t>(sender - all.begin())};
   }
-  const Members named = running_with("CLIENT_ID=" + fired.client_id);
-  return named.empty() ? running_with(fired.fault.plan().programs) : named;
+  return running([&](const Member& one) {
+    return plan_.in_turn || is_client_of(programs_.act_of(one), fired.client_id);
+  });
+}
+
+// If the sender is not known, all running programs that the plan names.
+Supervisor::Members Supervisor::senders_of(const Fired& fired) const {
+  const Members known = known_senders_of(fired);
+  return known.empty() ? running_with(fired.fault.plan().programs) : known;
 }
 
 Result<> Supervisor::obey(const Fired& fired) {
@@ -95,7 +102,8 @@ Result<> Supervisor::obey(const Fired& fired) {
     return {};
   }
   if (fault.is(FaultAction::Stall) || fault.is(FaultAction::Mute)) {
-    const Members meant = running_with("CLIENT_ID=" + fired.client_id);
+    Members meant = known_senders_of(fired);
+    std::erase_if(meant, [&](size_t member) { return programs_.members()[member].ended; });
     return plan_.in_turn ? crash(meant) : each_of(meant, &Programs::kill);
   }
   return fault.plan().then == kafka::FollowUp::Start ? programs_.start(fault.plan().act)

@@ -34,6 +34,7 @@ class Supervisor {
   Members running(const std::function<bool(const Member&)>& is_meant) const;
   Members running_program(int program) const;
   Members running_with(const std::string& variable) const;
+  Members known_senders_of(const Fired& fired) const;
   Members senders_of(const Fired& fired) const;
   Result<> each_of(const Members& members, Result<> (Programs::*action)(size_t));
   Result<> crash(const Members& members);
