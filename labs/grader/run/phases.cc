@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "labs/grader/model/action.h"
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 
 namespace kraftlab {
@@ -71,6 +72,10 @@ Phases::Next Phases::decide(const Model& model, Outcome now, const Times& times)
   }
   if (probe_after_idle_ms && times.idle_ms >= std::max(*probe_after_idle_ms, pass_margin_ms)) {
     return Next::Probe;
+  }
+  // A listener never exits. Any timer of its own has fired by then, and could have spoiled the pass.
+  if (now == Outcome::Pass && !awaits_probe && std::min(steady_ms, times.idle_ms) >= hold_ms) {
+    return Next::StopIdle;
   }
   if (idle_limit_ms == 0 || times.idle_ms <= idle_limit_ms ||
       (now == Outcome::Pass && awaits_probe)) {
