@@ -202,6 +202,9 @@ class FaultSearch {
     }
     if (run.has_failed()) {
       result.failure = failure_lines(run.output);
+      if (options_.clients.empty()) {
+        note_hit_client(model, run.supervised, report_.notes);
+      }
       std::ranges::copy(risks.retry_duplicates, std::back_inserter(result.risks));
       if (run.finished > usually_finished_) {
         result.risks.emplace_back(

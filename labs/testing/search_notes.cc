@@ -93,6 +93,29 @@ void note_other_clients(const Model& model, std::set<std::string> known,
   }
 }
 
+void note_hit_client(const Model& model, const std::set<int>& supervised,
+                     std::set<std::string>& notes) {
+  std::set<std::string> clients;
+  const auto add = [&](const auto& facts) {
+    for (const Fact& fact : facts | std::views::filter(&Fact::by_program)) {
+      clients.insert(fact.client_id);
+    }
+  };
+  add(model.records);
+  add(model.fetches);
+  const auto hit = std::ranges::find_if(model.exchanges, [&](const Exchange& one) {
+    return !one.fault.empty() && model.fact_of(one).by_program();
+  });
+  if (hit != model.exchanges.end() && clients.size() > 1 &&
+      !supervised.contains(hit->process.group)) {
+    notes.insert(fmt::format(
+        "A fault that broke the command hit the client '{}'. If that client belongs to the test, "
+        "select the clients of your program with --client (in pytest, --fault-client). The run "
+        "had these clients: '{}'.",
+        model.fact_of(*hit).client_id, fmt::join(clients, "', '")));
+  }
+}
+
 void note_doubled_topics(const RunOutput& baseline, std::set<std::string>& notes) {
   for (const auto& [name, topic] : baseline.topics) {
     if (topic.copies.size() > 1 && std::ranges::min(std::views::values(topic.copies)) > 1) {
