@@ -196,7 +196,7 @@ Message advice_for_partition(const Model& model, const std::vector<Record>& stor
     }
   }
   if (model.client == Client::KafkaPython || model.client == Client::Aiokafka ||
-      model.client == Client::FranzGo || model.client == Client::Java) {
+      model.client == Client::FranzGo || language_of(model.client) == "java") {
     return msg(
         "your client uses Java's hash by default. Set neither a partition nor a partitioner");
   }

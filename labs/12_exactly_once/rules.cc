@@ -13,6 +13,7 @@
 #include "labs/12_exactly_once/scenario.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/repeated_error.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -22,11 +23,13 @@ using namespace exactly_once;
 
 constexpr Term transactional_id{.usual = "transactional.id",
                                 .kafka_python = "transactional_id",
-                                .franz_go = "kgo.TransactionalID"};
+                                .franz_go = "kgo.TransactionalID",
+                                .spring = "spring.kafka.producer.transaction-id-prefix"};
 constexpr Term init_transactions{.usual = "init_transactions()",
                                  .aiokafka = "producer.start()",
                                  .franz_go = "kgo.NewGroupTransactSession()",
-                                 .java = "initTransactions()"};
+                                 .java = "initTransactions()",
+                                 .spring = "producerFactory.createProducer().close()"};
 
 // The first crash of the stage's worker after that frame.
 Message crash_after(const Model& model, const Stage& stage, Frame frame) {
@@ -147,6 +150,20 @@ std::optional<Failure> unfenced(const Model& model, const Transaction& old) {
   return failure.saw.empty() ? std::nullopt : std::optional(failure);
 }
 
+// The successor has created no producer, so it has fenced nobody so far.
+Finding without_successor(const Model& model, const Message& expected) {
+  const auto repeated = repeated_error_in(model);
+  if (!repeated || repeated->error != kafka::ErrorCode::UnstableOffsetCommit) {
+    return not_reached(expected);
+  }
+  return fail_with(
+      {expected, repeated->line(),
+       msg("the successor waits for the old transaction, which is still open. Only its own "
+           "producer aborts that transaction, so create it before the first record: {}",
+           init_transactions),
+       msg("program 1 was suspended in a transaction, and replaced")});
+}
+
 Finding replaced_worker_is_fenced(const Model& model) {
   const Message expected =
       msg("the two workers share no transactional id, and a successor fences the worker before it");
@@ -169,6 +186,11 @@ Finding replaced_worker_is_fenced(const Model& model) {
       failure->expected = expected;
       return fail_with(std::move(*failure), true);
     }
+  }
+  if (std::ranges::all_of(model.producer_inits, [&](const ProducerInit& init) {
+        return init.program == suspended_program || is_mail(init);
+      })) {
+    return without_successor(model, expected);
   }
   return pass_with(expected,
                    has_new_ids(model)

@@ -92,6 +92,7 @@ Client client_in(const std::filesystem::path& solution) {
   };
   constexpr Import imports[] = {
       {"twmb/franz-go", Client::FranzGo},
+      {"import org.springframework", Client::Spring},
       {"import org.apache.kafka", Client::Java},
       {"<librdkafka/", Client::Cpp},
       {"AIOKafka", Client::Aiokafka},  // not its import: others borrow its partitioner

@@ -13,7 +13,7 @@ struct ClientRow {
 };
 
 // In the order of Client. Many languages wrap librdkafka, so its name on the wire tells nothing.
-constexpr std::array<ClientRow, 8> client_rows = {{
+constexpr std::array<ClientRow, 9> client_rows = {{
     {"", "", "", &Term::usual},
     {"shell", "", "sh", &Term::shell},
     {"librdkafka++", "", "cpp", &Term::cpp},
@@ -22,6 +22,7 @@ constexpr std::array<ClientRow, 8> client_rows = {{
     {"aiokafka", "aiokafka", "python", &Term::aiokafka},
     {"franz-go", "kgo", "go", &Term::franz_go},
     {"kafka-clients", "apache-kafka-java", "java", &Term::java},
+    {"spring", "", "java", &Term::spring},
 }};
 
 }  // namespace
@@ -45,7 +46,10 @@ Client client_named(std::string_view name) {
 
 std::string_view Term::in(Client client) const {
   const char* own = this->*client_rows[static_cast<size_t>(client)].term;
-  return own != nullptr ? own : client == Client::Aiokafka ? in(Client::KafkaPython) : usual;
+  return own != nullptr               ? own
+         : client == Client::Aiokafka ? in(Client::KafkaPython)
+         : client == Client::Spring   ? in(Client::Java)
+                                      : usual;
 }
 
 }  // namespace kraftlab

@@ -14,7 +14,8 @@ enum class Client : uint8_t {
   KafkaPython,
   Aiokafka,
   FranzGo,
-  Java
+  Java,
+  Spring
 };
 
 std::string_view name(Client client);         // "kafka-python"; empty for Unknown
@@ -23,7 +24,8 @@ std::string_view language_of(Client client);  // as `./lab start --in` names it:
 Client client_named(std::string_view name);
 
 // A piece of code or a setting, as an argument of a message. It is never translated, and must be a
-// constant: the message points to it. Null: as usual; for aiokafka, as in kafka-python.
+// constant: the message points to it. Null: as usual; for aiokafka, as in kafka-python; for
+// Spring, as in Java.
 struct Term {
   const char* usual;
   const char* shell = nullptr;
@@ -33,6 +35,7 @@ struct Term {
   const char* aiokafka = nullptr;
   const char* franz_go = nullptr;
   const char* java = nullptr;
+  const char* spring = nullptr;
 
   std::string_view in(Client client) const;
 };

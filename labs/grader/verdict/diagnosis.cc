@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <set>
 
 #include "labs/grader/diagnoses/error_table.h"
 #include "labs/grader/diagnoses/names.h"
@@ -74,6 +75,35 @@ bool diagnose_wrong_topic(const Model& model, std::string_view topic, Message si
   return !sign.empty();
 }
 
+// A framework's error handler does check the result. It may pass the failed record on to a topic that
+// it has made up, or skip it after some attempts. Empty: the run shows neither.
+Message advice_on_error_handler(const Model& model, const Fact& rejected) {
+  const auto diverted = std::ranges::find_if(model.records, [&](const Record& record) {
+    return record.by_program() && record.frame > rejected.frame && record.offset >= 0 &&
+           record.incarnation == rejected.incarnation && !is_planned_topic(model, record.topic) &&
+           !model.is_own_topic(record.topic);
+  });
+  if (diverted != model.records.end()) {
+    return msg(
+        "after that error, frame {} wrote {} to the topic {}, which the lab does not have. Send "
+        "the rejected record again, or end the program",
+        diverted->frame, shown(diverted->value.value_or("")), shown(diverted->topic));
+  }
+  const auto record = std::ranges::find(model.records, rejected.frame, &Record::frame);
+  std::set<uint64_t> attempts;
+  for (const Record& one : model.records) {
+    if (record != model.records.end() && one.is_rejected &&
+        one.incarnation == record->incarnation && one.topic == record->topic &&
+        one.value == record->value) {
+      attempts.insert(one.frame);
+    }
+  }
+  return attempts.size() > 1 ? msg("the program went on after {} rejected attempts. Keep trying, "
+                                   "or end the program",
+                                   attempts.size())
+                             : Message();
+}
+
 }  // namespace
 
 Message fate_line(const Model& model, const ExpectedTopic& wanted, const ExpectedRecord& missing) {
@@ -142,6 +172,10 @@ bool diagnose_rejection(const Model& model, const Fact& request, Finding& findin
   }
   const auto key = static_cast<kafka::ApiKey>(model.exchanges.at(request.frame - 1).header.api_key);
   finding.fault = model.fault_line(request.frame);
+  if (Message advice = advice_on_error_handler(model, request); !advice.empty()) {
+    finding.advice = std::move(advice);
+    return true;
+  }
   finding.advice =
       key == kafka::ApiKey::Produce
           ? advice_for_failed_write(model)

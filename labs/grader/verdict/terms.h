@@ -9,27 +9,32 @@ inline constexpr Term produce{.usual = "produce()",
                               .shell = "kafka-console-producer.sh",
                               .kafka_python = "producer.send()",
                               .franz_go = "client.Produce()",
-                              .java = "producer.send()"};
+                              .java = "producer.send()",
+                              .spring = "kafkaTemplate.send()"};
 inline constexpr Term flush{.usual = "flush()",
                             .cpp = "producer->flush()",
                             .confluent_kafka = "producer.flush()",
                             .kafka_python = "producer.flush()",
                             .aiokafka = "await producer.flush()",
                             .franz_go = "client.Flush(ctx)",
-                            .java = "producer.flush()"};
+                            .java = "producer.flush()",
+                            .spring = "kafkaTemplate.send().join()"};
 inline constexpr Term delivery_report{.usual = "the delivery report",
                                       .cpp = "message.err() in dr_cb",
                                       .confluent_kafka = "the error in on_delivery",
                                       .kafka_python = "producer.send().get()",
                                       .aiokafka = "await producer.send_and_wait()",
                                       .franz_go = "client.ProduceSync().FirstErr()",
-                                      .java = "producer.send().get()"};
+                                      .java = "producer.send().get()",
+                                      .spring = "kafkaTemplate.send().join()"};
 inline constexpr Term poll{.usual = "poll()",
                            .cpp = "consumer->consume()",
                            .aiokafka = "consumer.getone()",
                            .franz_go = "client.PollFetches(ctx)",
                            .java = "consumer.poll()"};
-inline constexpr Term subscribe{.usual = "subscribe()", .franz_go = "kgo.ConsumeTopics"};
+inline constexpr Term subscribe{.usual = "subscribe()",
+                                .franz_go = "kgo.ConsumeTopics",
+                                .spring = "@KafkaListener(topics = ...)"};
 inline constexpr Term assign{.usual = "assign()", .franz_go = "kgo.ConsumePartitions"};
 inline constexpr Term commit{
     .usual = "commit()",
@@ -38,7 +43,8 @@ inline constexpr Term commit{
     .kafka_python = "consumer.commit()",
     .aiokafka = "await consumer.commit()",
     .franz_go = "client.CommitRecords()",
-    .java = "consumer.commitSync()"};
+    .java = "consumer.commitSync()",
+    .spring = "acknowledgment.acknowledge()"};
 inline constexpr Term init_transactions{.usual = "init_transactions()",
                                         .aiokafka = "await producer.start()",
                                         .franz_go = "client.ProducerID(ctx)",
@@ -49,30 +55,40 @@ inline constexpr Term acks_all{.usual = "acks=all",
 inline constexpr Term group_id{.usual = "group.id",
                                .shell = "--group",
                                .kafka_python = "group_id",
-                               .franz_go = "kgo.ConsumerGroup"};
-inline constexpr Term client_id{
-    .usual = "client.id", .kafka_python = "client_id", .franz_go = "kgo.ClientID"};
+                               .franz_go = "kgo.ConsumerGroup",
+                               .spring = "spring.kafka.consumer.group-id"};
+inline constexpr Term client_id{.usual = "client.id",
+                                .kafka_python = "client_id",
+                                .franz_go = "kgo.ClientID",
+                                .spring = "spring.kafka.client-id"};
 inline constexpr Term instance_id{.usual = "group.instance.id",
                                   .kafka_python = "group_instance_id",
-                                  .franz_go = "kgo.InstanceID"};
-inline constexpr Term from_earliest{
-    .usual = "auto.offset.reset=earliest",
-    .shell = "--from-beginning",
-    .kafka_python = "auto_offset_reset='earliest'",
-    .franz_go = "kgo.ConsumeResetOffset(kgo.NewOffset().AtStart())"};
+                                  .franz_go = "kgo.InstanceID",
+                                  .spring = "spring.kafka.consumer.properties.group.instance.id"};
+inline constexpr Term from_earliest{.usual = "auto.offset.reset=earliest",
+                                    .shell = "--from-beginning",
+                                    .kafka_python = "auto_offset_reset='earliest'",
+                                    .franz_go = "kgo.ConsumeResetOffset(kgo.NewOffset().AtStart())",
+                                    .spring = "spring.kafka.consumer.auto-offset-reset=earliest"};
 inline constexpr Term no_auto_commit{.usual = "enable.auto.commit=false",
                                      .kafka_python = "enable_auto_commit=False",
                                      .franz_go = "kgo.DisableAutoCommit()"};
-inline constexpr Term read_committed{.usual = "isolation.level=read_committed",
-                                     .kafka_python = "isolation_level='read_committed'",
-                                     .franz_go = "kgo.FetchIsolationLevel(kgo.ReadCommitted())"};
+inline constexpr Term read_committed{
+    .usual = "isolation.level=read_committed",
+    .kafka_python = "isolation_level='read_committed'",
+    .franz_go = "kgo.FetchIsolationLevel(kgo.ReadCommitted())",
+    .spring = "spring.kafka.consumer.isolation-level=read_committed"};
 inline constexpr Term linger{
     .usual = "linger.ms", .kafka_python = "linger_ms", .franz_go = "kgo.ProducerLinger"};
-inline constexpr Term session_timeout{.usual = "session.timeout.ms",
-                                      .kafka_python = "session_timeout_ms",
-                                      .franz_go = "kgo.SessionTimeout"};
-inline constexpr Term max_poll_interval{.usual = "max.poll.interval.ms",
-                                        .kafka_python = "max_poll_interval_ms",
-                                        .franz_go = "kgo.RebalanceTimeout"};
+inline constexpr Term session_timeout{
+    .usual = "session.timeout.ms",
+    .kafka_python = "session_timeout_ms",
+    .franz_go = "kgo.SessionTimeout",
+    .spring = "spring.kafka.consumer.properties.session.timeout.ms"};
+inline constexpr Term max_poll_interval{
+    .usual = "max.poll.interval.ms",
+    .kafka_python = "max_poll_interval_ms",
+    .franz_go = "kgo.RebalanceTimeout",
+    .spring = "spring.kafka.consumer.properties.max.poll.interval.ms"};
 
 }  // namespace kraftlab::terms

@@ -6,6 +6,7 @@
 
 #include "labs/grader/model/share_view.h"
 #include "labs/grader/verdict/ending.h"
+#include "labs/grader/verdict/repeated_error.h"
 #include "labs/local/os/text_columns.h"
 
 namespace kraftlab {
@@ -100,6 +101,11 @@ Message advice_for_unhandled(const Model& model, Message if_absent) {
   note_ending(model, TaskState::Undone, ended);
   if (ended.crashed()) {
     return msg("fix the program's own error first");
+  }
+  if (const auto repeated =
+          ended.ending == Ending::Stuck ? repeated_error_in(model) : std::nullopt) {
+    return msg("the program kept running, but {}. notes/manual/errors.md explains that error",
+               repeated->line());
   }
   const bool has_left = std::ranges::any_of(model.end->starts, [&](const Start& start) {
     return runs_until_stopped(model.run) && start.exit_code == 0 && !start.idle &&
