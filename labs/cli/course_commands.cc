@@ -54,8 +54,8 @@ Result<fs::path> starter_of(const LabFiles& lab, const std::string& language) {
                        "the Go starter needs Go, which is not installed: apt-get install golang "
                        "(1.18 or later), or choose another language");
   }
-  if (const std::string why = language == "java" ? why_no_jdk(lab.folder.parent_path()) : "";
-      !why.empty()) {
+  const bool needs_jdk = language == "java" || language == "spring";
+  if (const std::string why = needs_jdk ? why_no_jdk(lab.folder.parent_path()) : ""; !why.empty()) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest, why + ", or choose another language");
   }
   if (fs::exists(app / "run")) {

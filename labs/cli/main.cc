@@ -103,7 +103,7 @@ class CommandLine {
   }
   void take_language(CLI::App* command) {
     command->add_option("--in", language_, "the starter's language")
-        ->check(CLI::IsMember({"cpp", "python", "go", "java", "sh", "notebook"}));
+        ->check(CLI::IsMember({"cpp", "python", "go", "java", "spring", "sh", "notebook"}));
   }
 
   void add_course_commands() {

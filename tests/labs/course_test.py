@@ -25,6 +25,7 @@ CODE = {
 }
 MAIN_FILES = {
     "java": "Main.java",
+    "spring": "Main.java",
     "cpp": "main.cc",
     "python": "main.py",
     "go": "main.go",
@@ -64,10 +65,11 @@ def test_each_beginners_mistake_has_the_words_that_name_it(folder, lab):
 @each_lab
 def test_alternatives_cover_every_starter(folder, lab):
     starters = {starter.name for starter in (folder / "app").iterdir()} - {"notebook"}
+    needed = starters - {"spring"}  # it gets Java's text unless it has its own
     for file in [*folder.glob("README*.md"), *folder.glob("hints/*.md")]:
         for part in file.read_text().split("<!-- for all -->"):
             named = set(" ".join(re.findall(r"(?m)^ *<!-- for (.*) -->$", part)).split())
-            assert not named or starters <= named <= starters | {"kafka-python", "aiokafka"}, file
+            assert not named or needed <= named <= starters | {"kafka-python", "aiokafka"}, file
 
 
 @each_lab

@@ -28,6 +28,7 @@ ALSO_IN_CI = {
     "04-wrong_default_partitioner",
     "07-wrong_report_ignored",
     "08-wrong_plain_retry",
+    "10-reference_spring",
     "12-wrong_uncommitted",
     "13-wrong_acks_1",
 }
