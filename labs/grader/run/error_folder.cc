@@ -64,6 +64,11 @@ void ErrorFolder::end_report(std::string& shown) {
   if (report.empty()) {
     return;
   }
+  // The grader writes to the same stream, and names the errors that it plans.
+  if (begins_with_any(report, {"lab: ", "kraftlab: "})) {
+    shown += report;
+    return;
+  }
   // A traceback quotes the program's source, which may name the error that it handles.
   const std::string_view error =
       is_traceback ? std::string_view(report).substr(report.rfind('\n', report.size() - 2) + 1)

@@ -58,6 +58,15 @@ TEST(PlannedErrors, LeaveOneLineOfEachKindHoweverTheBytesArrive) {
   }
 }
 
+TEST(PlannedErrors, DoNotHideTheGradersOwnNotice) {
+  const std::string notice =
+      "lab: as this lab planned, frame 308 (Produce) was rejected with\n"
+      "     POLICY_VIOLATION. Errors from your client are expected now\n";
+  ErrorFolder folder(planned_in_lab("10"), ErrorFolder::Keep::FirstLine);
+  EXPECT_EQ(folder.pass(notice + notice), notice + notice);
+  EXPECT_EQ(folder.folded_lines(), 0);
+}
+
 TEST(PlannedErrors, DoNotHideAMistakeInTheirHandler) {
   const std::string mistake =
       "Traceback (most recent call last):\n  File \"/w/main.py\", line 8, in f\n"
