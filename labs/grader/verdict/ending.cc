@@ -221,9 +221,7 @@ Message likely_cause(const Model& model, const std::vector<Finding>& findings) {
         "the consumer has got the last record, and is still open. Either its loop waits for more, "
         "or the program is busy elsewhere");
   }
-  return is_done && !runs_until_stopped(model.run)
-             ? with_reading_advice(model, msg("the program has done its work, but has not exited"))
-             : Message();
+  return {};
 }
 
 void note_ending(const Model& model, TaskState task, Verdict& verdict) {
