@@ -86,8 +86,11 @@ def describe_configs_request(broker_id, times):
 
 # --- connections
 
+DEADLINE_SECONDS = 600  # one hostile request takes 10 s of CPU time in a build without optimization
+
+
 def connect(port):
-    connection = socket.create_connection(("127.0.0.1", port), timeout=60)
+    connection = socket.create_connection(("127.0.0.1", port), timeout=DEADLINE_SECONDS)
     connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     return connection
 

@@ -131,7 +131,7 @@ def attackers_at(address):
     connect = hostile.connect
 
     def connect_from(port):
-        connection = socket.create_connection(("127.0.0.1", port), timeout=60, source_address=(address, 0))
+        connection = socket.create_connection(("127.0.0.1", port), hostile.DEADLINE_SECONDS, source_address=(address, 0))
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         return connection
 
