@@ -21,7 +21,8 @@ def start(tmp_path):
     def run(**variables):
         """The message that ends it."""
         ended = subprocess.run(["sh", RUN], capture_output=True, text=True, timeout=30,
-                               env={"PATH": os.environ["PATH"], "KRAFTLAB_TREE": str(tmp_path), **variables})
+                               env={"PATH": os.environ["PATH"], "KRAFTLAB_TREE": str(tmp_path),
+                                    "KRAFTLAB_MOUNTINFO": os.devnull, **variables})
         assert ended.returncode == 1, ended.stdout + ended.stderr
         return ended.stderr
 

@@ -32,6 +32,7 @@ class Container:
         places = {
             "KRAFTLAB_TREE": self.folder,
             "KRAFTLAB_SECRETS": self.secrets,
+            "KRAFTLAB_MOUNTINFO": os.devnull,  # the mounts of this machine are not the container's
             "KAFKA_LOG_DIRS": self.folder / "data",
         }
         given = {name: str(value).format(*self.ports) for name, value in variables.items()}
