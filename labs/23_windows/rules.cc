@@ -197,34 +197,38 @@ std::optional<Finding> gap_after_slow_restore(const Model& model, const Message&
                                                                   : std::nullopt;
 }
 
+Finding missing_commit(const Model& model, int64_t count) {
+  const auto commits = model.commits_for("sales");
+  const auto last = std::ranges::find_if(commits.rbegin(), commits.rend(),
+                                         [](const Commit& one) { return one.effective != 0; });
+  Finding finding = fail_with(
+      {.expected = msg("a group commits offset {} of sales", count),
+       .saw = last == commits.rend()
+                  ? msg("no such commit took effect")
+                  : msg("frame {}: the last commit has the offset {}", last->frame, last->offset),
+       .advice = msg("old sales are deleted, so a new start cannot read them again. Commit the "
+                     "next offset after each sale, also after a late one")});
+  finding.headline = msg("the program did not commit the sales that it had read");
+  // Without a total for the next sale, it may not have got as far as that commit.
+  const auto sales = windowed_records(model, "sales");
+  const auto next = last == commits.rend()
+                        ? sales.end()
+                        : std::ranges::find(sales, last->offset, &WindowedRecord::offset);
+  if (next != sales.end() && !next->is_late && !find_entry(model, [&](const Entry& one) {
+        return one.times > 0 && one.sale.offset >= next->offset;
+      })) {
+    finding.advice =
+        advice_for_unhandled(model, msg("go on reading sales until the grader stops the program"));
+  }
+  return finding;
+}
+
 Finding sums_survive(const Model& model) {
   const Message expected =
       msg("after its machine is lost, the program gets its sums back from Kafka");
   const int64_t count = std::ssize(model.run.list("sales"));
   if (commit_of_sales(model, count) == nullptr) {
-    const auto commits = model.commits_for("sales");
-    const auto last = std::ranges::find_if(commits.rbegin(), commits.rend(),
-                                           [](const Commit& one) { return one.effective != 0; });
-    Finding finding = fail_with(
-        {.expected = msg("a group commits offset {} of sales", count),
-         .saw = last == commits.rend()
-                    ? msg("no such commit took effect")
-                    : msg("frame {}: the last commit has the offset {}", last->frame, last->offset),
-         .advice = msg("old sales are deleted, so a new start cannot read them again. Commit the "
-                       "next offset after each sale, also after a late one")});
-    finding.headline = msg("the program did not commit the sales that it had read");
-    // Without a total for the next sale, it may not have got as far as that commit.
-    const auto sales = windowed_records(model, "sales");
-    const auto next = last == commits.rend()
-                          ? sales.end()
-                          : std::ranges::find(sales, last->offset, &WindowedRecord::offset);
-    if (next != sales.end() && !next->is_late && !find_entry(model, [&](const Entry& one) {
-          return one.times > 0 && one.sale.offset >= next->offset;
-        })) {
-      finding.advice = advice_for_unhandled(
-          model, msg("go on reading sales until the grader stops the program"));
-    }
-    return finding;
+    return missing_commit(model, count);
   }
   // One of the first sales, in a total that has a sale from that offset on.
   const auto is_across = [&](const Entry& one, int64_t offset) {
