@@ -132,6 +132,7 @@ class FaultSearch {
     SearchPlan plan =
         plan_search(model, {run.supervised, options_.clients, run.nodes, options_.outage_s});
     report_.notes = std::move(plan.notes);
+    clients_ = writers_and_readers(model);
     const size_t excluded = std::erase_if(plan.faults, [&](const FaultToTry& one) {
       return !options_.only.empty() &&
              std::ranges::none_of(
@@ -203,7 +204,7 @@ class FaultSearch {
     if (run.has_failed()) {
       result.failure = failure_lines(run.output);
       if (options_.clients.empty()) {
-        note_hit_client(model, run.supervised, report_.notes);
+        note_hit_client(model, clients_, run.supervised, report_.notes);
       }
       std::ranges::copy(risks.retry_duplicates, std::back_inserter(result.risks));
       if (run.finished > usually_finished_) {
@@ -238,6 +239,7 @@ class FaultSearch {
   const std::filesystem::path kept_;  // the beginning of the kept files' names
   RunOutput baseline_;
   size_t usually_finished_ = 0;
+  std::set<std::string> clients_;  // of the run without faults
   std::mutex mutex_;  // for the notes and `accepted_`. Each job has its own entry of `runs`
   SearchReport report_;
   AcceptedDifferences accepted_;

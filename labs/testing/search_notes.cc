@@ -93,8 +93,7 @@ void note_other_clients(const Model& model, std::set<std::string> known,
   }
 }
 
-void note_hit_client(const Model& model, const std::set<int>& supervised,
-                     std::set<std::string>& notes) {
+std::set<std::string> writers_and_readers(const Model& model) {
   std::set<std::string> clients;
   const auto add = [&](const auto& facts) {
     for (const Fact& fact : facts | std::views::filter(&Fact::by_program)) {
@@ -103,6 +102,11 @@ void note_hit_client(const Model& model, const std::set<int>& supervised,
   };
   add(model.records);
   add(model.fetches);
+  return clients;
+}
+
+void note_hit_client(const Model& model, const std::set<std::string>& clients,
+                     const std::set<int>& supervised, std::set<std::string>& notes) {
   const auto hit = std::ranges::find_if(model.exchanges, [&](const Exchange& one) {
     return !one.fault.empty() && model.fact_of(one).by_program();
   });
@@ -110,8 +114,8 @@ void note_hit_client(const Model& model, const std::set<int>& supervised,
       !supervised.contains(hit->process.group)) {
     notes.insert(fmt::format(
         "A fault that broke the command hit the client '{}'. If that client belongs to the test, "
-        "select the clients of your program with --client (in pytest, --fault-client). The run "
-        "had these clients: '{}'.",
+        "select the clients of your program with --client (in pytest, --fault-client). The "
+        "command has these clients: '{}'.",
         model.fact_of(*hit).client_id, fmt::join(clients, "', '")));
   }
 }

@@ -21,9 +21,13 @@ void note_missing_commits(const Model& model, const Fetch& delivery, bool is_mem
 void note_other_clients(const Model& model, std::set<std::string> known,
                         const std::vector<std::string>& selected, std::set<std::string>& notes);
 
+// The ids of the command's clients that write or read records.
+std::set<std::string> writers_and_readers(const Model& model);
+
 // A fault has broken the test. It may have hit a client with which the test itself writes or reads.
-void note_hit_client(const Model& model, const std::set<int>& supervised,
-                     std::set<std::string>& notes);
+// `clients` are those of the run without faults, because this run may have ended early.
+void note_hit_client(const Model& model, const std::set<std::string>& clients,
+                     const std::set<int>& supervised, std::set<std::string>& notes);
 
 // A topic in which even the run without faults stores every record several times.
 void note_doubled_topics(const RunOutput& baseline, std::set<std::string>& notes);
