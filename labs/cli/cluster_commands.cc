@@ -2,7 +2,9 @@
 // be done to nodes are the cluster's (cluster.h).
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unistd.h>
 
+#include <cstdio>
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -245,7 +247,14 @@ int await_restart(Cluster& cluster, int node) {
                            "reach node{} {}\nnext: ./lab cluster {}\n",
                            node, missing->size() > 1 ? "s" : "", fmt::join(*missing, ", "),
                            cluster.pid(other) == 0 ? fmt::format("restart {}", other) : "heal"));
-  return 0;
+  // A person needs the prompt for that command. A script may run it at the same time, and then
+  // relies on both nodes being ready.
+  std::fflush(stdout);
+  if (isatty(STDOUT_FILENO) == 0 && cluster.await_node(node)) {
+    fmt::print("node {} is up\n", node);
+  }
+  const auto still_runs = cluster.check_nodes();
+  return still_runs ? 0 : refuse(still_runs.error().message);
 }
 
 // kill, pause, cut, heal, stop, restart.
