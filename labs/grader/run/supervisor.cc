@@ -102,8 +102,12 @@ Result<> Supervisor::obey(const Fired& fired) {
     return {};
   }
   if (fault.is(FaultAction::Stall) || fault.is(FaultAction::Mute)) {
+    // A program without a name is replaced by its lab's cue, as in a takeover.
     Members meant = known_senders_of(fired);
-    std::erase_if(meant, [&](size_t member) { return programs_.members()[member].ended; });
+    std::erase_if(meant, [&](size_t member) {
+      const Member& one = programs_.members()[member];
+      return one.ended || !(plan_.in_turn || programs_.act_of(one).contains("CLIENT_ID"));
+    });
     return plan_.in_turn ? crash(meant) : each_of(meant, &Programs::kill);
   }
   return fault.plan().then == kafka::FollowUp::Start ? programs_.start(fault.plan().act)
