@@ -9,6 +9,7 @@ import time
 
 import pytest
 
+from support import nodes
 from support.folders import BUILD, ROOT
 
 FILES = [f"broker/core/part_{number}.cc" for number in range(12)]
@@ -83,6 +84,28 @@ def test_a_build_keeps_its_preset_and_each_preset_has_its_compiler(project):
     assert "clang++" not in release and "-DMINE" in release
     assert command_after("build") == release
     assert command_after("build", "--quick") == quick
+
+
+@pytest.mark.parametrize(
+    "cores, gigabytes, is_merged", [(2, 32, False), (3, 32, False), (4, 32, True), (8, 32, True), (8, 6, False)]
+)
+def test_up_builds_the_first_two_stages_together_if_four_jobs_fit(project, cores, gigabytes, is_merged):
+    """Each target copies a stand-in to its program. The stand-in prints its command, and which programs exist."""
+    stand_in = project.root / "stand-in"
+    stand_in.write_text('#!/bin/sh\ncd "${0%/*}" && echo "$1:" kraftlab*\n')
+    stand_in.chmod(0o755)
+    programs = {"kraftlab-first": "kraftlab-first", "first-lab": "kraftlab-first-lab", "kraftlab": "kraftlab"}
+    with open(project.root / "CMakeLists.txt", "a") as file:
+        file.write("add_custom_target(first-message)\nadd_custom_target(distribution)\n")
+        file.writelines(f'add_custom_target({one} cp "{stand_in}" ./{program})\n' for one, program in programs.items())
+    with open(project.root / "labs/cli/build.sh", "a") as file:
+        file.write(f"nproc() {{ echo {cores}; }}\nmemory_for_building() {{ echo {gigabytes}000000; }}\n")
+    said = project.lab("up", "--port", str(nodes.free_block(2))).stdout
+    assert re.findall(r"(?m)^_.*", said) == [
+        "_up: kraftlab-first" + (" kraftlab-first-lab" if is_merged else ""),
+        "_show-console: kraftlab-first kraftlab-first-lab",
+        "_show-console: kraftlab kraftlab-first kraftlab-first-lab",
+    ]
 
 
 def test_plain_cmake_makes_the_quick_build_and_lab_continues_it(project):
