@@ -133,6 +133,7 @@ services:
       retries: 30
 
   # `docker compose build latest` tags the same image as kraftlab:latest, for your own compose files.
+  # It is a service because Compose 1.29 refuses a file with `build.tags`.
   latest:
     <<: *builder
     image: kraftlab:latest
