@@ -13,6 +13,11 @@ jobs:
           python3 -m venv .lab/venv
           .lab/venv/bin/pip install -q 'confluent-kafka[avro]' kafka-python
 @steps@
+      - name: the results and the total
+        if: always()
+        env:
+          STEPS: ${{ toJSON(steps) }}
+        run: python3 .github/summary.py @labs@ >>"$GITHUB_STEP_SUMMARY"
       - name: what a teacher collects
         if: always()
         run: ./lab export --to handed-in || true
