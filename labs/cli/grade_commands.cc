@@ -276,7 +276,9 @@ Message short_path_after(const std::vector<Chapter>& chapters, const std::string
 }
 
 VerdictLine next_after(const Places& places, const Graded& graded) {
-  const Message solutions = msg("./lab solution {}: reference solutions", graded.lab.id);
+  const Message solutions = progress_of(places).passed(graded.lab.id)  // not after --solution
+                                ? msg("./lab solution {}: reference solutions", graded.lab.id)
+                                : Message();
   const auto chapters = load_chapters(places.labs());  // if that fails, ./lab list says why
   const LabFiles* next =
       chapters ? next_lab(*chapters, progress_of(places), graded.lab.id) : nullptr;

@@ -97,6 +97,18 @@ def test_a_pass_names_the_next_lab_that_is_not_passed(tmp_path):
     graded = kraftlab(tmp_path, "grade")
     assert graded.returncode == 0, graded.stdout
     assert "./lab start 03: Listeners and advertised addresses" in graded.stdout
+    assert "./lab solution 01" in graded.stdout
+
+
+def test_a_pass_offers_the_references_only_if_they_can_be_read(tmp_path):
+    reference = ROOT / "labs/01_first_message/author/reference_console"
+    for is_passed in (False, True):  # a pass with --solution is not recorded
+        if is_passed:
+            mark_passed(tmp_path, "01")
+        graded = kraftlab(tmp_path, "grade", "01", "--solution", reference)
+        assert graded.returncode == 0 and "./lab start 02" in graded.stdout, graded
+        assert ("./lab solution 01" in graded.stdout) == is_passed, graded.stdout
+        assert (kraftlab(tmp_path, "solution", "01").returncode == 0) == is_passed
 
 
 class Terminal:
