@@ -73,6 +73,7 @@ struct Production {
   size_t topic_index = 0;                                           // the next one to write to
   size_t partition_index = 0;
   size_t request_bytes = 0;
+  ReplyTo reply_to = {};
   Access access = {};
   ProduceResponse response;
   std::vector<Uncommitted> waits;
@@ -133,9 +134,9 @@ bool is_about_transaction(ErrorCode error) {
          error == ErrorCode::InvalidProducerIdMapping;
 }
 
-void fill_error(Node& node, const Request& request, const PartitionProduce& data,
+void fill_error(const Request& request, const PartitionProduce& data,
                 const Error& error, const BatchValidator& validator, Partition* partition,
-                PartitionProduceResponse& answer, ProduceResponse& response) {
+                PartitionProduceResponse& answer) {
   set_error(answer, error.code);
   if (partition == nullptr) {
     if (is_about_transaction(error.code) && !error.message.empty()) {
@@ -151,12 +152,22 @@ void fill_error(Node& node, const Request& request, const PartitionProduce& data
     answer.log_start_offset = partition->log().log_start_offset();
     add_record_errors(error, validator, partition->name(), answer);
   }
-  if (error.code == ErrorCode::NotLeaderOrFollower &&
-      request.version() >= current_leader_in_produce_since) {
-    add_current_leader(node, request, current_leader_in_produce_since,
-                       node.image().partition(partition->topic().id, partition->index()), answer,
-                       response);
+}
+
+// Also if this broker has no replica, or lost the leadership while the request waited.
+void name_leader(Node& node, Production& production, size_t topic_index,
+                 PartitionProduceResponse& answer) {
+  const int16_t version = production.reply_to.api_version;
+  if (ErrorCode{answer.error_code} != ErrorCode::NotLeaderOrFollower ||
+      version < current_leader_in_produce_since) {
+    return;
   }
+  const auto& topic = production.response.responses[topic_index];
+  const PartitionImage* image = version >= topic_ids_in_produce_since
+                                    ? node.image().partition(topic.topic_id, answer.index)
+                                    : node.image().partition(topic.name, answer.index);
+  add_current_leader(node, production.reply_to, current_leader_in_produce_since, image, answer,
+                     production.response);
 }
 
 // --- one partition after the other
@@ -219,8 +230,10 @@ void finish_partition(Node& node, const Request& request, Production& production
   }
   if (!appended) {
     production.any_error = true;
-    fill_error(node, request, data, appended.error(), validator, partition ? *partition : nullptr,
-               answer, production.response);
+    fill_error(request, data, appended.error(), validator, partition ? *partition : nullptr, answer);
+    if (appended.error().code != request.planned_error.error) {  // a fault moves no leadership
+      name_leader(node, production, production.topic_index, answer);
+    }
   } else {
     answer.base_offset = appended->first_offset;
     answer.log_append_time_ms = appended->log_append_time_ms;
@@ -324,11 +337,13 @@ bool settle(Node& node, Production& production, const Uncommitted& wait, bool ex
       find_partition(node, wait.partition.topic_id, wait.partition.partition);
   if (!partition) {
     set_error(answer, partition.error().code);
+    name_leader(node, production, wait.topic_index, answer);
     return true;
   }
   const Result<bool> committed = (*partition)->is_committed(wait.end_offset);
   if (!committed) {
     set_error(answer, committed.error().code);
+    name_leader(node, production, wait.topic_index, answer);
   } else if (!*committed && expired) {
     set_error(answer, ErrorCode::RequestTimedOut);
   }
@@ -425,6 +440,7 @@ void handle_produce(Node& node, Request& request) {
   }
   Access access(node, request);
   Production production{&*message, ProducedTransaction::in(node, access, request, *message)};
+  production.reply_to = request.reply_to;
   production.access = std::move(access);
   production.request_bytes = request.frame.size();
   const bool asks = production.transaction && production.transaction->has_question();

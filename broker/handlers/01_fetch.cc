@@ -81,8 +81,7 @@ FetchResponse response_to(const FetchJob& job) {
 }
 
 // Partitions of one topic that follow each other share its entry.
-void add_item(Node& node, const FetchJob& job, const Request* request, FetchItem& item,
-              FetchResponse& response) {
+void add_item(Node& node, const FetchJob& job, FetchItem& item, FetchResponse& response) {
   if (response.responses.empty() || response.responses.back().topic != item.key.topic ||
       response.responses.back().topic_id != item.key.topic_id) {
     auto& topic = response.responses.emplace_back();
@@ -90,13 +89,13 @@ void add_item(Node& node, const FetchJob& job, const Request* request, FetchItem
     topic.topic_id = item.key.topic_id;
   }
   const auto code = static_cast<ErrorCode>(item.data.error_code);
-  if (request != nullptr && job.version >= current_leader_in_fetch_since &&
+  if (job.version >= current_leader_in_fetch_since &&
       (code == ErrorCode::NotLeaderOrFollower || code == ErrorCode::FencedLeaderEpoch)) {
     const PartitionImage* image =
         job.version >= topic_ids_in_fetch_since
             ? node.image().partition(item.key.topic_id, item.key.partition)
             : node.image().partition(item.key.topic, item.key.partition);
-    add_current_leader(node, *request, current_leader_in_fetch_since, image, item.data, response);
+    add_current_leader(node, job.reply_to, current_leader_in_fetch_since, image, item.data, response);
   }
   response.responses.back().partitions.push_back(std::move(item.data));
 }
@@ -118,7 +117,7 @@ void count_fetches(Node& node, const FetchJob& job) {
 }
 
 // Adds the job's partitions, without those that the client knows already.
-void add_items(Node& node, FetchJob& job, const Request* request, FetchResponse& response) {
+void add_items(Node& node, FetchJob& job, FetchResponse& response) {
   if (node.metrics() != nullptr) {
     count_fetches(node, job);
   }
@@ -126,7 +125,7 @@ void add_items(Node& node, FetchJob& job, const Request* request, FetchResponse&
     node.fetch_sessions().finish(job.context);
   }
   for (FetchItem& item : job.context.items) {
-    add_item(node, job, request, item, response);
+    add_item(node, job, item, response);
   }
 }
 
@@ -141,7 +140,7 @@ void charge_quota(Node& node, const FetchJob& job) {
   }
 }
 
-Task answer_long_list(Node& node, FetchJob job, std::optional<Request> request) {
+Task answer_long_list(Node& node, FetchJob job) {
   FetchResponse response = response_to(job);
   std::vector<FetchItem> items = std::exchange(job.context.items, {});
   for (size_t begin = 0; begin < items.size(); begin += portion_max) {
@@ -149,7 +148,7 @@ Task answer_long_list(Node& node, FetchJob job, std::optional<Request> request) 
     const auto first = items.begin() + static_cast<ptrdiff_t>(begin);
     const auto size = static_cast<ptrdiff_t>(std::min(portion_max, items.size() - begin));
     job.context.items.assign(std::move_iterator(first), std::move_iterator(first + size));
-    add_items(node, job, request ? &*request : nullptr, response);
+    add_items(node, job, response);
   }
   items = {};
   co_await node.turns().pause();
@@ -187,7 +186,7 @@ void end_new_session(Node& node, FetchJob& job) {
   }
 }
 
-void answer(Node& node, FetchJob& job, const Request* request) {
+void answer(Node& node, FetchJob& job) {
   if (job.follower) {
     charge_quota(node, job);
   } else if (const int32_t wait_ms = charge_consumer(node, job); wait_ms > 0) {
@@ -198,12 +197,11 @@ void answer(Node& node, FetchJob& job, const Request* request) {
     return;
   }
   if (job.context.items.size() > portion_max) {
-    std::optional<Request> asked = request == nullptr ? std::nullopt : std::optional(*request);
-    node.in_turns(job.reply_to, answer_long_list(node, std::move(job), std::move(asked)));
+    node.in_turns(job.reply_to, answer_long_list(node, std::move(job)));
     return;
   }
   FetchResponse response = response_to(job);
-  add_items(node, job, request, response);
+  add_items(node, job, response);
   node.reply(job.reply_to, response);
 }
 
@@ -225,7 +223,7 @@ Task answer_in_turns(Node& node, std::shared_ptr<FetchJob> job) {
     co_await node.turns().pause();
     read_next(node, *job, item, state);
   }
-  answer(node, *job, nullptr);
+  answer(node, *job);
 }
 
 void answer_with_all(Node& node, const std::shared_ptr<FetchJob>& job) {
@@ -234,7 +232,7 @@ void answer_with_all(Node& node, const std::shared_ptr<FetchJob>& job) {
     return;
   }
   read_all(node, *job);
-  answer(node, *job, nullptr);
+  answer(node, *job);
 }
 
 // `paused`: others had their turn while the partitions were read, so some may have moved.
@@ -273,7 +271,7 @@ void park_fetch(Node& node, FetchJob job, int32_t max_wait_ms, int64_t waiting_b
       return false;
     }
     if (waiting->context.items.size() == 1 && !why.moved.empty()) {
-      answer(node, *waiting, nullptr);  // it has just been read
+      answer(node, *waiting);  // it has just been read
     } else {
       answer_with_all(node, waiting);
     }
@@ -366,34 +364,34 @@ FetchContext begin(Node& node, const Request& request, const FetchJob& job,
 }
 
 // The first try has been made.
-void answer_or_park(Node& node, const Request& request, FetchJob job, const ReadState& state,
+void answer_or_park(Node& node, FetchJob job, const ReadState& state,
                     int32_t max_wait_ms, bool paused) {
   if (state.answer_now || state.available_bytes >= job.min_bytes || max_wait_ms <= 0 ||
       job.context.items.empty()) {
-    answer(node, job, &request);
+    answer(node, job);
   } else {
     park_fetch(node, std::move(job), max_wait_ms, state.available_bytes, paused);
   }
 }
 
-Task read_in_turns(Node& node, Request request, FetchJob job, int32_t max_wait_ms) {
+Task read_in_turns(Node& node, FetchJob job, int32_t max_wait_ms) {
   ReadState state{job.max_bytes};
   bool paused = false;
   for (FetchItem& item : job.context.items) {
     paused = co_await node.turns().pause() || paused;
     read_next(node, job, item, state);
   }
-  answer_or_park(node, request, std::move(job), state, max_wait_ms, paused);
+  answer_or_park(node, std::move(job), state, max_wait_ms, paused);
 }
 
-void read(Node& node, const Request& request, FetchJob job, int32_t max_wait_ms) {
+void read(Node& node, FetchJob job, int32_t max_wait_ms) {
   if (job.context.error != ErrorCode::None) {
-    answer(node, job, &request);
+    answer(node, job);
   } else if (job.context.items.size() > fetched_at_once_max) {
-    node.in_turns(job.reply_to, read_in_turns(node, request, std::move(job), max_wait_ms));
+    node.in_turns(job.reply_to, read_in_turns(node, std::move(job), max_wait_ms));
   } else {
     const ReadState state = read_all(node, job);
-    answer_or_park(node, request, std::move(job), state, max_wait_ms, false);
+    answer_or_park(node, std::move(job), state, max_wait_ms, false);
   }
 }
 
@@ -423,7 +421,7 @@ Task begin_long_list(Node& node, Request request, FetchJob job, FetchRequest mes
     message.topics = portions.take();
     node.fetch_sessions().extend(job.context, message, node.now_ms());
   }
-  read(node, request, std::move(job), message.max_wait_ms);
+  read(node, std::move(job), message.max_wait_ms);
 }
 
 }  // namespace
@@ -444,7 +442,7 @@ void handle_fetch(Node& node, Request& request) {
   if (!sensible || !allowed) {
     job.context = refuse_all(
         *message, sensible ? ErrorCode::ClusterAuthorizationFailed : ErrorCode::UnknownServerError);
-    answer(node, job, &request);
+    answer(node, job);
     return;
   }
   request.caller->exempt_from_quotas |= job.follower.has_value();
@@ -461,7 +459,7 @@ void handle_fetch(Node& node, Request& request) {
     fold_partitions(*message);  // a session does so itself
   }
   job.context = begin(node, request, job, *message);
-  read(node, request, std::move(job), message->max_wait_ms);
+  read(node, std::move(job), message->max_wait_ms);
 }
 
 }  // namespace kafka

@@ -25,7 +25,7 @@ Result<Partition*> find_partition(Node& node, const Uuid& topic_id, int32_t inde
 // listens (KIP-951), so that it need not ask for metadata. `image` may be null; call it only for
 // versions that have current_leader.
 template <class Response, class PartitionResponse>
-void add_current_leader(Node& node, const Request& request, int16_t endpoints_since,
+void add_current_leader(Node& node, const ReplyTo& to, int16_t endpoints_since,
                         const PartitionImage* image, PartitionResponse& partition,
                         Response& response) {
   if (image == nullptr || image->leader == no_leader) {
@@ -33,12 +33,13 @@ void add_current_leader(Node& node, const Request& request, int16_t endpoints_si
   }
   partition.current_leader.leader_id = image->leader;
   partition.current_leader.leader_epoch = image->leader_epoch;
-  if (request.version() < endpoints_since) {
+  const Caller* client = node.connection(to);
+  if (to.api_version < endpoints_since || client == nullptr) {
     return;
   }
   const BrokerImage* broker = node.image().broker(image->leader);
   const Endpoint* endpoint =
-      broker != nullptr ? broker->endpoint(request.caller->listener) : nullptr;
+      broker != nullptr ? broker->endpoint(client->listener) : nullptr;
   if (endpoint == nullptr) {
     return;
   }

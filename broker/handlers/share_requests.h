@@ -72,12 +72,9 @@ void add_share_partition(Node& node, const ReplyTo& to, const TopicIdPartition& 
                          Response& response) {
   data.partition_index = id.partition;
   const TopicImage* topic = node.image().topic(id.topic_id);
-  if (is_elsewhere && topic != nullptr && node.connection(to) != nullptr) {
-    Request asker;
-    asker.caller = node.connection(to);
-    asker.header.api_version = to.api_version;
+  if (is_elsewhere && topic != nullptr) {
     data.current_leader = {no_leader, no_epoch};
-    add_current_leader(node, asker, 0, topic->partition(id.partition), data, response);
+    add_current_leader(node, to, 0, topic->partition(id.partition), data, response);
   }
   if (response.responses.empty() || response.responses.back().topic_id != id.topic_id) {
     response.responses.push_back({id.topic_id});
