@@ -6,7 +6,7 @@
 // KAFKA_STORAGE_ERROR and nothing else.
 //
 //   v2  flexible    v3  a top-level error    v4  total_bytes and usable_bytes (KIP-827)
-//   v5  is_cordoned (KIP-1066)
+//   v5  is_cordoned (KIP-1066), from metadata.version 4.3 on
 #include "protocol/api/35_describe_log_dirs.h"
 
 #include <algorithm>
@@ -16,6 +16,8 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/core/controller/features.h"
+#include "broker/core/controller/image.h"
 #include "broker/core/replica/replica_table.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
@@ -74,7 +76,8 @@ DescribeLogDirsResponse describe_directories(Node& node, const WantedPartitions*
       continue;
     }
     add_room(result.log_dir, result);
-    result.is_cordoned = directories[i].cordoned;
+    result.is_cordoned = directories[i].cordoned &&
+                         node.image().metadata_version() >= metadata_version::cordoned_dirs;
     for (auto& [name, topic] : topics[i]) {
       result.topics.push_back(std::move(topic));
     }

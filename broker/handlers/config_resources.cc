@@ -8,13 +8,16 @@
 #include <optional>
 #include <set>
 
+#include "broker/base/text.h"
 #include "broker/config/check_configs.h"
+#include "broker/core/controller/features.h"
 #include "broker/core/controller/topic_name.h"
 #include "broker/handlers/58_envelope.h"
 #include "broker/handlers/controller_decision.h"
 #include "broker/handlers/topic_portions.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
+#include "broker/node/rpc/local_calls.h"
 #include "broker/node/rpc/on_behalf.h"
 #include "broker/node/scheduling/turns.h"
 #include "broker/node/security/security_settings.h"
@@ -133,8 +136,41 @@ Result<> check_alteration_rights(const Access& access, AskedAt where,
   return check_config_rights(access, resource.type, resource.name);
 }
 
+constexpr std::string_view cordoned_dirs_setting = "cordoned.log.dirs";
+
+bool names_cordon(const ConfigAlteration& alteration) {
+  return alteration.resource.type == ConfigResourceType::Broker &&
+         std::ranges::count(alteration.ops, cordoned_dirs_setting, &ConfigOp::name) > 0;
+}
+
+// Only a broker knows its paths, and with a wrong one it would apply none of its dynamic settings.
+// So a client that asks a controller can only lift a cordon (KIP-1066).
+Result<> check_cordon(const ConfigAlteration& alteration, const ConfigMap& values,
+                      const MetadataImage& image, bool is_forwarded) {
+  const auto wanted = values.find(cordoned_dirs_setting);
+  if (!names_cordon(alteration) || wanted == values.end()) {
+    return {};
+  }
+  if (image.metadata_version() < metadata_version::cordoned_dirs) {
+    return fail(ErrorCode::InvalidConfig,
+                "cordoned.log.dirs requires metadata.version 4.3-IV0 or later. Upgrade it with "
+                "kafka-features.sh");
+  }
+  const ConfigMap& stored = image.configs(alteration.resource);
+  const auto old = stored.find(cordoned_dirs_setting);
+  const std::vector<std::string> before = split_list(old == stored.end() ? "" : old->second);
+  const auto is_new = [&](const std::string& path) { return std::ranges::count(before, path) == 0; };
+  if (!is_forwarded && std::ranges::any_of(split_list(wanted->second), is_new)) {
+    return fail(ErrorCode::InvalidConfig,
+                "A controller can only remove entries from cordoned.log.dirs. To add one, use "
+                "--bootstrap-server");
+  }
+  return {};
+}
+
 // Everything that is judged before the alteration is decided.
-Result<> check_first(AskedAt where, const ConfigAlteration& alteration, Node& node) {
+Result<> check_first(AskedAt where, const ReplyTo& to, const ConfigAlteration& alteration,
+                     Node& node) {
   const bool of_broker = alteration.resource.type == ConfigResourceType::Broker;
   if (where == AskedAt::Controller) {
     TRY(of_broker ? check_any_broker_id(alteration.resource)
@@ -148,6 +184,10 @@ Result<> check_first(AskedAt where, const ConfigAlteration& alteration, Node& no
   }
   const ConfigMap values = TRY(altered_configs(alteration, node.image(), node.config()));
   const std::string& name = alteration.resource.name;
+  if (where == AskedAt::Controller) {
+    const bool is_forwarded = to.connection_id == LocalCalls::connection_id;
+    TRY(check_cordon(alteration, values, node.image(), is_forwarded));
+  }
   if (where == AskedAt::Controller && name != std::to_string(node.config().node_id)) {
     return check_dynamic_syntax(values, name.empty());  // its own settings say nothing about others
   }
@@ -187,7 +227,8 @@ void ask_controller_to_alter(Node& node, const Caller* client,
     }
     done(std::move(results));
   };
-  to_controller_on_behalf<Request, Response>(node, client, request, take, forward_timeout_ms);
+  to_controller_on_behalf<Request, Response>(node, client, request, take, forward_timeout_ms,
+                                             std::ranges::any_of(alterations, names_cordon));
 }
 
 // Has it decided where the active controller is.
@@ -301,7 +342,7 @@ Task check_in_turns(Node& node, ReplyTo to, Alterations all) {
       all.results[i] = check_alteration_rights(all.access, all.where, all.asked[i].resource);
     }
     if (all.results[i]) {
-      all.results[i] = check_first(all.where, all.asked[i], node);
+      all.results[i] = check_first(all.where, to, all.asked[i], node);
     }
     if (all.results[i] && all.asked[i].resource.type == ConfigResourceType::BrokerLogger) {
       all.results[i] = alter_logger(all.asked[i], all.validate_only);

@@ -1,7 +1,8 @@
 // to_controller_on_behalf(): a request that this broker makes because a client wants it.
 //
 // With an authorizer it travels in an Envelope under the client's name, so the controller judges the
-// client and not this broker. Otherwise, and for a null client, it is Node::to_controller().
+// client and not this broker. So it does with `needs_envelope`, for what a controller accepts only
+// from a broker. Otherwise, and for a null client, it is Node::to_controller().
 #pragma once
 
 #include <utility>
@@ -14,8 +15,8 @@ namespace kafka {
 
 template <Message Question, Message Answer>
 void to_controller_on_behalf(Node& node, const Caller* client, const Question& question, auto done,
-                             int64_t timeout_ms) {
-  if (client == nullptr || node.authorizer() == nullptr) {
+                             int64_t timeout_ms, bool needs_envelope = false) {
+  if (client == nullptr || (node.authorizer() == nullptr && !needs_envelope)) {
     node.to_controller<Question, Answer>(question, std::move(done), timeout_ms);
     return;
   }
