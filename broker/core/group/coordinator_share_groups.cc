@@ -69,7 +69,7 @@ GroupOutput GroupCoordinator::delete_share_offsets(const DeleteShareGroupOffsets
 }
 
 Result<StatefulPartitions> GroupCoordinator::share_partitions(const std::string& group_id) const {
-  const GroupShard* shard = TRY(shard_for(group_id));
+  const GroupShard* shard = TRY(shard_for(group_id, ShardAccess::Read));
   const auto group = shard->find_as<ShareGroup>(group_id);
   return group ? (*group)->stateful() : StatefulPartitions();
 }
