@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/base/cleanup_client.h"
 #include "broker/evidence/format.h"
 #include "protocol/frame.h"
 
@@ -107,7 +108,8 @@ const LiveConnections::Connection* LiveConnections::first_request(uint64_t id,
     return nullptr;
   }
   const auto request = decode_request_frame(frame);
-  const bool is_of_console = request && request->header.client_id == console_client_id;
+  const bool is_of_console = request && (request->header.client_id == console_client_id ||
+                                         request->header.client_id == cleanup_client_id);
   found->second.state = is_of_console ? Connection::OfConsole : Connection::Recorded;
   return is_of_console ? nullptr : &found->second;
 }

@@ -19,6 +19,9 @@
 // OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE before v5 (KIP-207). Followers, who ask with their
 // id, are told the log end; id -2 is a tool that may ask a follower.
 //
+// Only here: for the client id kraftlab-cleanup, the leader first checks the partition's retention
+// and compaction, which Apache Kafka does every five minutes and every 15 seconds.
+//
 //   v2  isolation_level    v4  current_leader_epoch, leader_epoch (KIP-320)    v10  timeout_ms
 #include "protocol/api/02_list_offsets.h"
 
@@ -27,6 +30,7 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/base/cleanup_client.h"
 #include "broker/handlers/access.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/node/node.h"
@@ -98,13 +102,16 @@ Result<TimestampAndOffset> look_up(Partition& partition, int64_t timestamp, int6
 
 Result<TimestampAndOffset> offset_of(Node& node, const ListOffsetsRequest& message,
                                      const std::string& topic, const ListOffsetsPartition& wanted,
-                                     int16_t version) {
+                                     int16_t version, bool cleans_up) {
   if (!is_known(wanted.timestamp, version)) {
     return fail(ErrorCode::UnsupportedVersion);
   }
   const auto partition = TRY(find_partition(node, topic, wanted.partition_index));
   TRY(message.replica_id == debugging_id ? partition->check_epoch(wanted.current_leader_epoch)
                                          : partition->check_leader(wanted.current_leader_epoch));
+  if (cleans_up) {
+    node.clean_up(*partition);
+  }
   // Only consumers are held back: followers and tools ask for the real end.
   const bool committed_only = message.replica_id == consumer_id;
   const auto bound =
@@ -127,7 +134,8 @@ Result<TimestampAndOffset> offset_of(Node& node, const ListOffsetsRequest& messa
 
 using PartitionNames = std::set<std::pair<std::string_view, int32_t>>;
 
-Task list_offsets(Node& node, ReplyTo to, Access access, ListOffsetsRequest message) {
+Task list_offsets(Node& node, ReplyTo to, Access access, ListOffsetsRequest message,
+                  bool cleans_up) {
   PartitionNames seen;
   PartitionNames twice;
   for (const auto& topic : message.topics) {
@@ -157,7 +165,7 @@ Task list_offsets(Node& node, ReplyTo to, Access access, ListOffsetsRequest mess
       const Result<TimestampAndOffset> found =
           twice.contains({topic.name, partition.partition_index})
               ? fail(ErrorCode::InvalidRequest)
-              : offset_of(node, message, topic.name, partition, to.api_version);
+              : offset_of(node, message, topic.name, partition, to.api_version, cleans_up);
       if (!found) {
         answer.error_code = static_cast<int16_t>(found.error().code);
         continue;
@@ -176,8 +184,9 @@ Task list_offsets(Node& node, ReplyTo to, Access access, ListOffsetsRequest mess
 
 void handle_list_offsets(Node& node, Request& request) {
   if (auto message = node.decode_or_close<ListOffsetsRequest>(request)) {
-    node.in_turns(request.reply_to,
-                  list_offsets(node, request.reply_to, Access(node, request), std::move(*message)));
+    const bool cleans_up = request.header.client_id == cleanup_client_id;
+    node.in_turns(request.reply_to, list_offsets(node, request.reply_to, Access(node, request),
+                                                 std::move(*message), cleans_up));
   }
 }
 

@@ -55,6 +55,10 @@ ReplicaTable& Node::replicas() {
 Storage& Node::storage() {
   return parts_->storage;
 }
+void Node::clean_up(Partition& partition) {
+  Storage::apply_retention(partition, parts_->now_ms);
+  parts_->log_cleaner->look_at(partition);
+}
 Files& Node::files() {
   return parts_->files;
 }

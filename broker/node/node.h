@@ -132,6 +132,8 @@ class Node {
 
   ReplicaTable& replicas();
   Storage& storage();
+  // Applies retention to this log, or begins to compact it, without waiting for the next check.
+  void clean_up(Partition& partition);
   Files& files();
   DescriptorBudget& descriptors();
   DirectoryMoves& directory_moves();

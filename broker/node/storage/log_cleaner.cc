@@ -45,6 +45,7 @@ void LogCleaner::reconfigure() {
     partition->log().stop_cleaning();
   }
   moved_bytes_ = 0;
+  is_out_of_turn_ = false;
   if (timer_) {
     timers_.cancel(*timer_);
     look_after(0);
@@ -54,12 +55,30 @@ void LogCleaner::reconfigure() {
 // ---- Which log ----
 
 void LogCleaner::end_round(int64_t delay_ms) {
+  if (std::exchange(is_out_of_turn_, false)) {
+    look_after(std::max<int64_t>(next_look_ms_ - now_ms_, 0));
+    return;
+  }
   storage_.apply_retention(now_ms_, Storage::Retained::Compacted);
   look_after(delay_ms);
 }
 
 void LogCleaner::look_after(int64_t delay_ms) {
-  timer_ = timers_.run_at(add_sat(now_ms_, delay_ms), now_ms_, [this] { look(); });
+  next_look_ms_ = add_sat(now_ms_, delay_ms);
+  is_waiting_ = true;
+  timer_ = timers_.run_at(next_look_ms_, now_ms_, [this] { look(); });
+}
+
+void LogCleaner::look_at(Partition& partition) {
+  Candidate own;
+  if (is_waiting_ && !stopped_ && config_.log_cleaner_threads > 0) {
+    consider(partition, own);
+  }
+  if (own.partition != nullptr && timer_) {
+    timers_.cancel(*timer_);
+    is_out_of_turn_ = true;
+    clean(partition);
+  }
 }
 
 void LogCleaner::look() {
@@ -78,8 +97,12 @@ void LogCleaner::look() {
     end_round(std::max<int64_t>(config_.log_cleaner_backoff_ms, 1));
     return;
   }
-  Partition& partition = *dirtiest.partition;
-  cleaned_in_cycle_.insert(partition.key());
+  cleaned_in_cycle_.insert(dirtiest.partition->key());
+  clean(*dirtiest.partition);
+}
+
+void LogCleaner::clean(Partition& partition) {
+  is_waiting_ = false;
   if (const Result<> begun = begin(partition); !begun) {
     give_up(partition, begun.error());
     return;

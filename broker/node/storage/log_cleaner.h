@@ -54,6 +54,8 @@ class LogCleaner {
   void start();
   // As in Apache Kafka, the cleaner starts again if one of its settings has changed.
   void reconfigure();
+  // Interrupts the wait for the next look, for this log alone. A cleaner at work ignores it.
+  void look_at(Partition& partition);
   int64_t idle_ms() const { return idle_ms_; }  // when there was last nothing to compact
   void stop() { stopped_ = true; }  // Log::close() removes the files of what is under way
 
@@ -79,6 +81,7 @@ class LogCleaner {
   };
   void consider(Partition& partition, Candidate& dirtiest);
   Result<DirtyPart> find_due(Partition& partition);
+  void clean(Partition& partition);
   Result<> begin(Partition& partition);
   void step();
   Result<bool> run_next(Partition& partition);
@@ -97,6 +100,9 @@ class LogCleaner {
   const TimeMs& now_ms_;
   std::optional<Settings> started_with_;
   std::optional<TimerId> timer_;  // of the next look or step; none while a piece is under way
+  int64_t next_look_ms_ = 0;
+  bool is_waiting_ = false;      // for that look
+  bool is_out_of_turn_ = false;  // look_at() began the current cleaning
   TopicIdPartition current_;
   int64_t began_ms_ = 0;
   int64_t moved_bytes_ = 0;  // since then, read and written

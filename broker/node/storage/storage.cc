@@ -421,30 +421,35 @@ void Storage::flush_changed(TimeMs now_ms, Flushed which) {
 
 void Storage::apply_retention(TimeMs now_ms, Retained which) {
   replicas_.for_each([&](Partition& partition) {
-    const bool is_meant = partition.log().config().compact == (which == Retained::Compacted);
-    if (!is_meant || !partition.log().may_apply_retention()) {
-      return;
-    }
-    const auto removed = partition.log().apply_retention(now_ms, partition.high_watermark());
-    if (!removed) {
-      log_error(log_manager_logger, "Retention of {} failed: {}", partition.log().directory(),
-                removed.error().message);
-    } else if (removed->count() > 0) {
-      log_info(log_manager_logger,
-               "Removed the oldest segments of {}, which starts at offset {} now: {}.",
-               to_string(partition.name()), partition.log().log_start_offset(),
-               why_removed(*removed, partition.log().config(), now_ms.wall));
-      partition.note_moved();
-    }
-    if (removed && removed->future_timestamp) {
-      log_warn("LogFutureTimestampLogger",
-               "The oldest segment of {} contains future timestamp(s), making it ineligible to be "
-               "deleted until retention.ms after {}. Check the producer's clock, or set "
-               "message.timestamp.after.max.ms",
-               to_string(partition.name()),
-               describe_timestamp(*removed->future_timestamp, now_ms.wall));
+    if (partition.log().config().compact == (which == Retained::Compacted)) {
+      apply_retention(partition, now_ms);
     }
   });
+}
+
+void Storage::apply_retention(Partition& partition, TimeMs now_ms) {
+  if (!partition.log().may_apply_retention()) {
+    return;
+  }
+  const auto removed = partition.log().apply_retention(now_ms, partition.high_watermark());
+  if (!removed) {
+    log_error(log_manager_logger, "Retention of {} failed: {}", partition.log().directory(),
+              removed.error().message);
+  } else if (removed->count() > 0) {
+    log_info(log_manager_logger,
+             "Removed the oldest segments of {}, which starts at offset {} now: {}.",
+             to_string(partition.name()), partition.log().log_start_offset(),
+             why_removed(*removed, partition.log().config(), now_ms.wall));
+    partition.note_moved();
+  }
+  if (removed && removed->future_timestamp) {
+    log_warn("LogFutureTimestampLogger",
+             "The oldest segment of {} contains future timestamp(s), making it ineligible to be "
+             "deleted until retention.ms after {}. Check the producer's clock, or set "
+             "message.timestamp.after.max.ms",
+             to_string(partition.name()),
+             describe_timestamp(*removed->future_timestamp, now_ms.wall));
+  }
 }
 
 void Storage::set_deletion_delay(const BrokerConfig& config) {

@@ -146,6 +146,7 @@ class Storage {
   // The log cleaner does it for compacted logs.
   enum class Retained { Compacted, NotCompacted };
   void apply_retention(TimeMs now_ms, Retained which);
+  static void apply_retention(Partition& partition, TimeMs now_ms);
   void set_deletion_delay(const BrokerConfig& config);  // of whole logs
   void run_deletions(TimeMs now_ms);
   int64_t next_deletion_ms() const;

@@ -30,6 +30,21 @@ TEST_F(LogCleanerTest, TheDirtiestLogIsCompactedFirst) {
   broker->run_until_cleaned(0, 101);
 }
 
+TEST_F(LogCleanerTest, ALookOutOfTurnDoesNotMoveTheTurnOfOtherLogs) {
+  config_.log_cleaner_backoff_ms = 15'000;
+  const auto broker = start_cleaning(2);
+  broker->cleaner().start();
+  broker->run_for(1'000);
+  broker->fill(0, 100);
+  broker->fill(1, 100);
+  broker->cleaner().look_at(broker->partition(0));
+  broker->run_for(10'000);
+  EXPECT_EQ(broker->log(0).cleaned_to(), 100);
+  EXPECT_EQ(broker->log(1).cleaned_to(), 0);
+  broker->run_for(5'000);
+  EXPECT_EQ(broker->log(1).cleaned_to(), 100);
+}
+
 TEST_F(LogCleanerTest, AfterARestartOnlyWhatIsNewIsDirty) {
   auto broker = start_cleaning();
   broker->fill(0, 100);
