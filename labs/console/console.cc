@@ -8,6 +8,7 @@
 #include <array>
 #include <optional>
 
+#include "broker/base/cleanup_client.h"
 #include "broker/evidence/format.h"
 #include "broker/evidence/live.h"
 #include "labs/console/cluster/acls.h"
@@ -17,6 +18,7 @@
 #include "labs/console/cluster/records.h"
 #include "labs/console/cluster/topic_config.h"
 #include "labs/console/cluster/topics.h"
+#include "labs/console/cluster/transaction.h"
 #include "labs/console/course/upload_limits.h"
 #include "labs/grader/language/language.h"
 
@@ -37,6 +39,21 @@ json describe_console(ConsoleParts& parts, const Request&) {
           {"language", language_of("")},
           {"languages", catalog_languages()},
           {"cluster", parts.plan.is_cluster}};
+}
+
+json describe_log(ConsoleParts& parts, const Request& request) {
+  json topic = describe_topic(parts.client, request.path[2]);
+  add_tails(parts.client, Schemas(parts.registry, request.path[2]), topic,
+            number_in(request, "partition", -1, 0, INT32_MAX));
+  parts.segments.add_to(topic, parts.plan.live);
+  return topic;
+}
+
+json clean_up(ConsoleParts& parts, const Request& request) {
+  const auto metadata = parts.client.metadata(std::vector<std::string>(1, request.path[2]));
+  check(metadata.topics.at(0).error_code, "topic " + request.path[2]);
+  offsets_of(parts.cleanup, metadata, at_log_start);
+  return json::object();
 }
 
 // What is answered with JSON. A "*" stands for any part of the path.
@@ -142,6 +159,13 @@ constexpr std::array routes = {
           [](ConsoleParts& parts, const Request& request) {
             return produce(parts.writer, Schemas(parts.registry), request.path[2], object_in(request));
           }},
+    Route{"GET", "api/topics/*/log", &describe_log},
+    Route{"POST", "api/topics/*/cleanup", &clean_up},
+    Route{"POST", "api/topics/*/transactions",
+          [](ConsoleParts& parts, const Request& request) {
+            return run_transaction({parts.plan.bootstrap, parts.plan.security}, request.path[2],
+                                   object_in(request));
+          }},
     Route{"GET", "api/schemas",
           [](ConsoleParts& parts, const Request&) { return Schemas(parts.registry).list(); }},
     Route{"GET", "api/schemas/*",
@@ -224,6 +248,7 @@ ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
     : plan(std::move(chosen)),
       client(plan.bootstrap, kafka::evidence::console_client_id, plan.security),
       writer(plan.bootstrap, "console-page", plan.security),
+      cleanup(plan.bootstrap, kafka::cleanup_client_id, plan.security),
       registry({client.network()}, *schemas::level_named("BACKWARD"),
                [](const std::string& text) { spdlog::warn("{}", text); }),
       replication(client, addresses_of(plan.bootstrap)),

@@ -15,6 +15,7 @@
 #include "labs/console/live/live_diagnoses.h"
 #include "labs/console/live/live_feed.h"
 #include "labs/console/live/live_quorum.h"
+#include "labs/console/live/live_segments.h"
 #include "labs/console/server/gate.h"
 #include "labs/console/server/page_files.h"
 #include "labs/http/server.h"
@@ -44,6 +45,7 @@ struct ConsoleParts {
   ConsolePlan plan;
   KafkaCalls client;  // brokers leave its requests out of a live recording
   KafkaCalls writer;  // what the reader of the page does is recorded as any client's request
+  KafkaCalls cleanup;  // broker/handlers/02_list_offsets.cc
   schemas::Replica registry;
   Replication replication;
   Sampler sampler;
@@ -53,6 +55,7 @@ struct ConsoleParts {
   LiveFeed live;
   LiveDiagnoses diagnoses;
   LiveQuorum quorum;
+  LiveSegments segments;
   Runs runs;
   Course course;
 };

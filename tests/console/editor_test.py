@@ -66,7 +66,7 @@ def test_from_lab_up_through_a_first_message_to_two_passed_labs(lab, page):
     button(page, "Send").click()
     button(page, "Read the topic").click()
     expect(page.get_by_role("region", name="Consumer").get_by_role("listitem")).to_have_text(["0<b>my first</b>"])
-    expect(page.get_by_role("list", name="Messages").get_by_role("listitem")).to_have_text(["<b>my first</b>offset 0"])
+    expect(page.get_by_role("list", name="Records").get_by_role("listitem")).to_have_text(["offset 0<b>my first</b>"])
     assert "token" not in page.url
     page.get_by_role("link", name="See what the server saw").click()
     expect(page.get_by_role("region", name="Conversation")).to_contain_text(re.compile("Produce hello.*Fetch hello"))

@@ -66,11 +66,14 @@ class FakeConsole:
 
         def records():
             sent = [json.loads(body)["value"] for path, body in self.asked_with("POST") if path == address]
-            return [{"partition": 0, "offset": offset, "timestamp_ms": offset, "value": {"text": text}}
+            return [{"partition": 0, "offset": offset, "timestamp_ms": offset, "key": None, "value": {"text": text}}
                     for offset, text in enumerate(sent, first_offset)]
 
         self.answers["/api/topics"] = lambda _: {"topics": [{"name": "hello"}] if records() else []}
         self.answers[address] = lambda _: records()[-1] | {"records": records()}
+        self.answers["/api/topics/hello/log"] = lambda _: {"name": "hello", "topic_id": "A", "groups": [], "partitions": [
+            {"index": 0, "leader": 1, "replicas": [1], "isr": [1], "start": first_offset, "records": records()}
+            | dict.fromkeys(("stable", "end"), first_offset + len(records()))]}
 
     def answer(self, route):
         address = urllib.parse.urlsplit(route.request.url)

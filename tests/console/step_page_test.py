@@ -184,7 +184,7 @@ def test_the_first_page_sends_its_suggestion_and_leads_on(console):
     console.open("/start")
     page = console.page
     button(page, "Send").click()
-    expect(page.get_by_role("list", name="Messages").get_by_role("listitem")).to_have_text(["Hello, Kafkaoffset 7"])
+    expect(page.get_by_role("list", name="Records").get_by_role("listitem")).to_have_text(["offset 7Hello, Kafka"])
     expect(page.locator(".ways-on h2")).to_have_text(["Labs", "Experiments", "Notes"])
     expect(page.get_by_role("navigation").get_by_role("link")).to_have_text(
         ["Labs", "Experiments", "Notes", "Wire", "Topics", "Groups", "Cluster"]

@@ -122,7 +122,7 @@ def test_markup_stays_text(console):
         {"name": MARKUP, "partitions": 1, "replication_factor": 1, "records": 1, "size_bytes": 1,
          "internal": False}]}
     console.open("/t/orders/0/0")
-    expect(console.page.get_by_text(MARKUP)).to_have_count(6)  # key and value, in short and whole; a header
+    expect(console.page.get_by_text(MARKUP)).to_have_count(8)  # key and value in the picture, in short and whole; a header
     console.open("/t")
     expect(console.page.get_by_role("link", name=MARKUP)).to_be_visible()
     assert "broken" not in console.page.title()

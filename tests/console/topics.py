@@ -10,6 +10,15 @@ class Topic:
     def serve(self, console):
         console.answers[f"/api/topics/{self.name}"] = lambda query: self.details()
         console.answers[f"/api/topics/{self.name}/records"] = self.records
+        console.answers[f"/api/topics/{self.name}/log"] = self.log
+
+    def log(self, query):
+        details = self.details()
+        wanted = [int(query["partition"])] if "partition" in query else range(min(len(self.partitions), 6))
+        for index in wanted:
+            offsets = range(len(self.partitions[index]))[-20:]
+            details["partitions"][index] |= {"from": offsets.start, "records": [self.record(index, at) for at in offsets]}
+        return details
 
     def details(self):
         return {"name": self.name, "topic_id": "AAAAAAAAAAAAAAAAAAAAAA", "config": {},

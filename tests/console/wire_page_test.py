@@ -19,7 +19,7 @@ def test_newcomer_sends_a_first_message_and_sees_it(console):
     expect(page.get_by_text("echo 'Hello, Kafka'")).to_be_visible()
     page.get_by_label("Your message").fill("Hello, console")
     page.get_by_role("button", name="Send").click()
-    expect(page.get_by_role("list", name="Messages").get_by_role("listitem")).to_have_text(["Hello, consoleoffset 0"])
+    expect(page.get_by_role("list", name="Records").get_by_role("listitem")).to_have_text(["offset 0Hello, console"])
     made = Recording(topic="hello")
     made.produce(["Hello, console"])
     console.send(**made.message())

@@ -31,7 +31,7 @@ class FetchedRecords {
     const auto walked =
         kafka::for_each_batch(data_.records.bytes, [&](const kafka::BatchView& batch) {
           note_aborted(batch);
-          wants_more = batch.is_control() || visit_batch(batch, from, to, visit);
+          wants_more = visit_batch(batch, from, to, visit);
           next = batch.next_offset();
           return wants_more && next < to;
         });
@@ -58,7 +58,8 @@ class FetchedRecords {
     FoundRecord found{
         .producer_id = batch.producer_id(),
         .transactional = batch.is_transactional(),
-        .aborted = batch.is_transactional() && producers_.contains(batch.producer_id())};
+        .aborted = batch.is_transactional() && producers_.contains(batch.producer_id()),
+        .is_marker = batch.is_control()};
     kafka::Result<> opened = reader_.open(batch);
     while (opened) {
       const auto more = reader_.next(found.record);
@@ -105,11 +106,14 @@ Reply<kafka::FetchResponse> PartitionReader::fetch(int64_t from) {
 }
 
 void PartitionReader::read(int64_t from, int64_t to, const Visit& visit) {
+  const Visit wanted = [&](const FoundRecord& found) {
+    return (found.is_marker && !has_markers_) || visit(found);
+  };
   bool wants_more = true;
   while (wants_more && from < to) {
     const auto reply = fetch(from);
     FetchedRecords records(reply.message.responses[0].partitions[0]);
-    const int64_t next = records.visit(from, to, visit, wants_more);
+    const int64_t next = records.visit(from, to, wanted, wants_more);
     if (next <= from) {  // nothing is there now
       return;
     }

@@ -17,6 +17,7 @@ struct FoundRecord {
   int64_t producer_id = -1;
   bool transactional = false;
   bool aborted = false;
+  bool is_marker = false;  // of a transaction's end
 };
 
 struct PartitionBounds {
@@ -39,6 +40,7 @@ class PartitionReader {
 
   // Visits the records from `from` to before `to`, in order. Control records are left out.
   void read(int64_t from, int64_t to, const Visit& visit);
+  void include_markers() { has_markers_ = true; }
 
   int32_t partition() const { return partition_; }
   const PartitionBounds& bounds() const { return bounds_; }
@@ -51,6 +53,7 @@ class PartitionReader {
   std::string topic_;
   int32_t partition_;
   PartitionBounds bounds_;
+  bool has_markers_ = false;
 };
 
 }  // namespace kraftlab::console

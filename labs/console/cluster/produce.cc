@@ -34,8 +34,11 @@ kafka::Bytes batch_in(const json& wanted) {
   }
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
+  const int64_t timestamp_ms = wanted.contains("timestamp_ms")
+                                   ? number_field(wanted, "timestamp_ms", 0, INT64_MAX)
+                                   : now.count();
   kafka::BatchBuilder batch;
-  batch.add(now.count(), view_of_bytes(key), view_of_bytes(value), views);
+  batch.add(timestamp_ms, view_of_bytes(key), view_of_bytes(value), views);
   return batch.build();
 }
 

@@ -9,6 +9,7 @@
 #include "labs/console/cluster/partition_reader.h"
 #include "labs/console/cluster/preview.h"
 #include "labs/console/cluster/topics.h"
+#include "protocol/control_records.h"
 
 namespace kraftlab::console {
 namespace {
@@ -16,6 +17,8 @@ namespace {
 constexpr int64_t limit_max = 500;
 constexpr int64_t scanned_max = 50'000;  // of a partition at once; `more` is true then
 constexpr int64_t window_max = 10'000;
+constexpr int64_t tail_records = 20;
+constexpr size_t tail_partitions = 6;
 
 struct RecordQuery {
   int64_t limit = 50;
@@ -86,6 +89,12 @@ json json_of_found(const FoundRecord& found, int32_t partition, Schemas& schemas
   record["producer_id"] = found.producer_id < 0 ? json() : json(found.producer_id);
   record["transactional"] = found.transactional;
   record["aborted"] = found.aborted;
+  if (found.is_marker) {
+    const auto type = kafka::decode_control_key(found.record.key.value_or(kafka::BytesView()));
+    record["marker"] = type == kafka::ControlRecordType::Commit  ? "commit"
+                       : type == kafka::ControlRecordType::Abort ? "abort"
+                                                                 : "control";
+  }
   return record;
 }
 
@@ -124,8 +133,7 @@ Stretch read_back(PartitionReader& reader, int64_t low, int64_t to, RecordQuery&
 }
 
 // The oldest records from `from` on.
-Stretch read_on(PartitionReader& reader, int64_t from, RecordQuery& query) {
-  const int64_t end = reader.bounds().end;
+Stretch read_on(PartitionReader& reader, int64_t from, int64_t end, RecordQuery& query) {
   Stretch stretch{.partition = reader.partition(), .from = from, .to = std::max(from, end)};
   const PartitionReader::Visit take = [&](const FoundRecord& record) {
     if (query.takes(record)) {
@@ -294,12 +302,37 @@ json read_records(KafkaCalls& client, Schemas schemas, const std::string& topic,
       const auto begin = begins.find({topic, reader.partition()});
       const int64_t first = begin != begins.end() ? begin->second : from.value_or(end);
       const int64_t low = first < 0 ? end : std::clamp(first, bounds.start, end);
-      stretches.push_back(read_on(reader, low, query));
+      stretches.push_back(read_on(reader, low, end, query));
     }
     scanned += query.scanned;
   }
   query.scanned = scanned;
   return PageMerge(std::move(stretches), backwards).merge(query);
+}
+
+void add_tails(KafkaCalls& client, Schemas schemas, json& topic, int64_t wanted) {
+  const std::string name = topic["name"];
+  const auto metadata = client.metadata(std::vector<std::string>(1, name));
+  size_t tails = 0;
+  for (json& partition : topic["partitions"]) {
+    const auto index = static_cast<int32_t>(number_of(partition, "index"));
+    if ((wanted >= 0 && index != wanted) || ++tails > tail_partitions ||
+        number_of(partition, "leader") < 0) {
+      continue;
+    }
+    const PartitionBounds bounds{.start = number_of(partition, "start"),
+                                 .stable = number_of(partition, "stable"),
+                                 .end = number_of(partition, "end")};
+    PartitionReader reader(client, leader_of(metadata, name, index), name, index, bounds);
+    reader.include_markers();
+    RecordQuery query{.limit = tail_records, .filter = {}, .schemas = schemas};
+    Stretch tail = read_back(reader, bounds.start, bounds.end, query);
+    partition["from"] = tail.from;
+    json& records = partition["records"] = json::array();
+    for (json& record : tail.records) {
+      records.push_back(std::move(record));
+    }
+  }
 }
 
 Answer download(KafkaCalls& client, const std::string& topic, int32_t partition, int64_t offset,

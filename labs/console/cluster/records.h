@@ -21,11 +21,15 @@ namespace kraftlab::console {
 
 json read_records(KafkaCalls& client, Schemas schemas, const std::string& topic, const Request& request);
 
+// For the picture of a topic, as describe_topic() returned it. The `wanted` partition, or with -1 each
+// of the first ones, gets its newest `records` with the markers, and the offset `from` which they are complete.
+void add_tails(KafkaCalls& client, Schemas schemas, json& topic, int64_t wanted);
+
 // All bytes of a record's key or value, for a download.
 Answer download(KafkaCalls& client, const std::string& topic, int32_t partition, int64_t offset,
                 const std::string& part);
 
-// {"partition", "key", "value", "headers"}: partition null is chosen as Java producers do. A key or
+// {"partition", "key", "value", "headers", "timestamp_ms"}: partition null is chosen as Java producers do. A key or
 // value is what bytes_in() or Schemas::encode() takes.
 json produce(KafkaCalls& client, Schemas schemas, const std::string& topic, json wanted);
 

@@ -39,7 +39,7 @@ export const getText = (path) => ask(path, {}).then((response) => response.text(
 
 export const send = (method, path, body) =>
   ask(path, { method, headers: { 'Content-Type': 'application/json' },
-              body: JSON.stringify(body ?? {}) }).then(json);
+              body: method === 'POST' ? JSON.stringify(body ?? {}) : undefined }).then(json);
 
 export const upload = (path, file) =>
   ask(path, { method: 'POST', headers: { 'Content-Type': 'application/octet-stream' }, body: file });

@@ -24,6 +24,9 @@ const pages = [
   { path: '/t/*/?/?', module: 'topic' }, // name, partition, offset
   { path: '/groups/?', module: 'groups' },
   { path: '/experiments', module: 'experiments' },
+  { path: '/experiments/partitions', module: 'log_experiment' },
+  { path: '/experiments/retention', module: 'log_experiment' },
+  { path: '/experiments/delivery', module: 'log_experiment' },
   { path: '/experiment', module: 'experiment', tab: '/experiments' },
   { path: '/quorum', module: 'quorum', tab: '/experiments' },
   { path: '/cluster', module: 'cluster' },

@@ -10,6 +10,6 @@
  * @property {(code: string) => void} setLanguage
  * @property {Promise<unknown>} translated the labels are in the reader's language then
  * @property {(text: string) => unknown} waiting
- * @property {<T>(work: () => Promise<T>) => Promise<T | undefined>} try
+ * @property {<T>(work: () => Promise<T>, repeated?: object) => Promise<T | undefined>} try
  */
 export {};

@@ -8,6 +8,7 @@ import { t, withCode } from '../labels.mjs';
 import { copyable } from '../parts/copyable.mjs';
 import { question } from '../parts/question.mjs';
 import { h } from '../view.mjs';
+import { experiments, markDone } from './catalog.mjs';
 import {
   conditionsAfter,
   differenceFrom,
@@ -40,6 +41,7 @@ import {
  * @property {(scene: Scene) => string} [button] of `act`
  * @property {(scene: Scene) => Promise<Notes | void>} [act]
  * @property {string} [during] the words while `act` runs
+ * @property {(scene: Scene) => string} [terminal] the command that does the same as `act`
  * @property {(scene: Scene) => import('./requirements.mjs').Order | false} [order] ends when the node's state has changed
  * @property {(scene: Scene) => Notes | false} [until] ends when it returns notes
  */
@@ -51,6 +53,7 @@ import {
  * @property {string} question
  * @property {Choice[]} choices
  * @property {Stage<Scene>[]} stages
+ * @property {number} [setup] so many of the stages come before the question
  * @property {(scene: Scene) => string} result
  * @property {(scene: Scene) => Notes | false} [watch] notes what no single stage sees
  * @property {(scene: Scene) => string | false} [interruption] why the round cannot go on, apart from the nodes
@@ -73,6 +76,7 @@ import {
  * @property {() => Script<any>} script in the reader's language
  * @property {import('../cluster/cluster_state.mjs').ClusterState} state
  * @property {() => object} observe its part of the scene
+ * @property {() => boolean} [isBlind] its newest request for that has failed
  * @property {() => void} [onAct] before an action
  * @property {() => unknown} [refresh] after an action, before the guide looks again
  * @property {(round: any, scene: any) => void} [onResult]
@@ -133,6 +137,18 @@ export class Guide {
     return { ...this.progress.notes, ...this.host.observe() };
   }
 
+  /** @returns {Stage<any> | undefined} the one whose step is on the screen */
+  get stage() {
+    const { round, prediction, notes } = this.progress;
+    const isShown = this.isRunning && !notes.interruption && (prediction !== undefined || this.isSettingUp);
+    return isShown ? this.script.rounds[round].stages[notes.stage] : undefined;
+  }
+
+  get isSettingUp() {
+    const { round, notes } = this.progress;
+    return (notes.stage ?? 0) < (this.script.rounds[round].setup ?? 0);
+  }
+
   /** @param {Notes | void} notes */
   advance(notes) {
     this.note({ ...notes, stage: (this.progress.notes.stage ?? -1) + 1, order: undefined });
@@ -168,6 +184,7 @@ export class Guide {
     const { layout, rounds } = this.script;
     const round = rounds[this.progress.round];
     const { stage: index, expected = {}, order: noted, interruption } = this.progress.notes;
+    if (this.host.isBlind?.()) return silenceStep(state, layout) ?? { words: t('Loading the experiment …') };
     if (index === undefined) return this.openingStep();
     if (interruption) return this.interruptedStep(interruption);
     const watched = round.watch?.(this.scene);
@@ -178,6 +195,7 @@ export class Guide {
       const result = round.result(scene);
       this.host.onResult?.(round, scene);
       this.save({ results: [...this.progress.results, result] });
+      if (this.progress.results.length === rounds.length) markDone(this.script.id);
       return { words: result };
     }
     // The order is noted at once: after a kill, another node is the leader.
@@ -246,6 +264,8 @@ export class Guide {
     const { round, prediction, results } = this.progress;
     const { question: text, choices } = rounds[round];
     const revealed = results.length > round;
+    if (this.isSettingUp || (prediction === undefined && this.taken))
+      return this.stepView(this.taken ?? this.nextStep());
     if (prediction !== undefined && !revealed) {
       return [
         h(
@@ -322,7 +342,23 @@ export class Guide {
           isInstant: true,
         },
       ),
+      results.length === rounds.length && this.waysOn(),
     ];
+  }
+
+  waysOn() {
+    const all = experiments();
+    const at = all.findIndex(({ id }) => id === this.script.id);
+    const { note, lab } = all[at];
+    return h(
+      'p',
+      { class: 'ways' },
+      this.app.console.labs !== false && [
+        h('a', { href: `/notes/${note}.md` }, t('Read the note')),
+        h('a', { href: `/lab/${lab}` }, t('Open lab {}', lab)),
+      ],
+      at + 1 < all.length && h('a', { href: all[at + 1].address }, `${t('Next experiment')} →`),
+    );
   }
 
   /** @param {unknown} [link] beside the title, while no round runs */

@@ -1,7 +1,8 @@
 // All guided experiments: /experiments.
 import { ClusterState } from '../cluster/cluster_state.mjs';
-import { experiments } from '../experiments/catalog.mjs';
+import { experiments, wasDone } from '../experiments/catalog.mjs';
 import { missingComposeFile } from '../experiments/requirements.mjs';
+import { sketchView } from '../experiments/sketch.mjs';
 import { t, withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
 
@@ -25,8 +26,8 @@ export default class ExperimentsPlace {
     this.state.close();
   }
 
-  /** @param {ReturnType<typeof experiments>[number]} experiment */
-  card({ address, layout, title, question, text }) {
+  /** @type {(experiment: ReturnType<typeof experiments>[number], index: number) => unknown} */
+  card({ id, address, layout, minutes, sketch, title, question, text }, index) {
     const file = missingComposeFile(this.state, layout);
     return h(
       'li',
@@ -34,7 +35,13 @@ export default class ExperimentsPlace {
       h(
         'a',
         { href: address },
-        h('small', null, title),
+        sketchView(sketch),
+        h(
+          'small',
+          null,
+          `${index + 1}. ${title} · ${t('{} min', minutes)}`,
+          wasDone(id) && h('span', { class: 'tag' }, `✓ ${t('done')}`),
+        ),
         h('h2', null, question),
         h('p', null, text),
         file && h('p', null, withCode(t('It cannot run on this cluster. It needs `{}`.', file))),
@@ -54,9 +61,9 @@ export default class ExperimentsPlace {
         t('Predict what Kafka will do, and then watch real brokers and clients do it. You write no code.'),
       ),
       h(
-        'ul',
-        { class: 'ways-on' },
-        experiments().map((experiment) => this.card(experiment)),
+        'ol',
+        { class: 'ways-on ordered' },
+        experiments().map((experiment, index) => this.card(experiment, index)),
       ),
     );
   }

@@ -2,38 +2,27 @@
 // its way through a topic, and the ways on.
 import { get, path, send } from '../api.mjs';
 import { t, withCode } from '../labels.mjs';
+import { LiveLog, patiently, topicNames } from '../live_log.mjs';
+import { textOf } from '../model/log_cells.mjs';
 import { inOrder } from '../model/pages.mjs';
 import { copyable } from '../parts/copyable.mjs';
+import { logPicture } from '../parts/log_picture.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 
 const topic = 'hello';
 const records = path('api', 'topics', topic, 'records');
-const tries_max = 20;
-const retry_ms = 100;
-const records_shown = 4;
+const records_read = 4;
 const suggestion = 'Hello, Kafka';
 
-const hasTopic = async () =>
-  (await get('/api/topics?names')).topics.some((/** @type {{ name: string }} */ { name }) => name === topic);
-
-// A new topic has its leader a moment later.
-/** @type {(error: Error) => boolean} */
-const isTransient = ({ message }) => /UNKNOWN_TOPIC|NOT_LEADER|no leader/.test(message);
+const hasTopic = async () => (await topicNames()).includes(topic);
 
 /** @type {(text: string) => Promise<number>} */
 async function sendMessage(text) {
   if (!(await hasTopic())) {
     await send('POST', '/api/topics', { name: topic, partitions: 1, replication_factor: 1, config: {} });
   }
-  for (let tries = 1; ; ++tries) {
-    try {
-      return (await send('POST', records, { partition: 0, key: null, value: text, headers: {} })).offset;
-    } catch (/** @type {any} */ error) {
-      if (tries === tries_max || !isTransient(error)) throw error;
-      await new Promise((done) => setTimeout(done, retry_ms));
-    }
-  }
+  return (await patiently(() => send('POST', records, { partition: 0, key: null, value: text, headers: {} }))).offset;
 }
 
 /** @type {(name: string, role: string, ...children: unknown[]) => unknown} */
@@ -52,28 +41,27 @@ const way = (href, title, text, action) =>
 /** @type {(a: Message, b: Message) => number} */
 const byOffset = (a, b) => a.offset - b.offset;
 
-// The newest ones, of all partitions. The page's own looks stay out of the recording.
-/** @type {(isRecorded: boolean) => Promise<Message[]>} */
-async function newestMessages(isRecorded) {
-  if (!(await hasTopic())) return [];
-  const page = await get(`${records}?limit=${records_shown}${isRecorded ? '&recorded' : ''}`);
+// The newest ones, of all partitions.
+/** @type {() => Promise<Message[]>} */
+async function newestMessages() {
+  const page = await get(`${records}?limit=${records_read}&recorded`);
   const all = inOrder(page.records).reverse();
   if (all.every((/** @type {Message} */ { partition }) => partition === 0)) all.sort(byOffset);
   return all.map((/** @type {any} */ { partition, offset, value, timestamp_ms: time }) => ({
     key: `${partition} ${offset} ${time}`,
     partition,
     offset,
-    text: value?.text ?? '',
+    text: textOf(value),
   }));
 }
 
 export default class StartPlace {
   /** @type {{ id: string } | null} the lab to go on with */
   lab = { id: '01' };
-  /** @type {Message[] | undefined} undefined while the broker has not said what the topic holds */
-  stored;
+  live = new LiveLog();
   /** @type {Message[]} what the consumer got when it last read */
   read = [];
+  readTo = 0; // `written` at that time
   status = () => t('This is a real broker. Type a message, or just click Send.');
   busy = '';
   isBegun = false;
@@ -100,13 +88,16 @@ export default class StartPlace {
 
   async load() {
     try {
-      this.stored = await newestMessages(false);
-    } catch (/** @type {any} */ error) {
-      if (isTransient(error)) return;
-      this.stored = undefined;
+      await this.live.load((await hasTopic()) ? topic : null);
+    } catch (error) {
+      this.live.log = undefined;
       throw error;
     }
     this.app.redraw();
+  }
+
+  get written() {
+    return this.live.log?.partitions.reduce((sum, { end }) => sum + end, 0) ?? 0;
   }
 
   async informed() {
@@ -142,7 +133,8 @@ export default class StartPlace {
 
   readBack() {
     this.perform('read', async () => {
-      this.read = await newestMessages(true);
+      this.readTo = this.written;
+      this.read = await newestMessages();
       this.status = () => t('Reading removes nothing. Send another message, and read again.');
     });
   }
@@ -190,8 +182,8 @@ export default class StartPlace {
   }
 
   journey() {
-    const { stored = [] } = this;
-    const hasUnread = stored.some(({ key }) => !this.read.some((message) => message.key === key));
+    const { written } = this;
+    const hasUnread = written > 0 && written !== this.readTo;
     return h(
       'section',
       { key: 'journey', class: 'journey', 'aria-label': t('Send a first message') },
@@ -200,7 +192,7 @@ export default class StartPlace {
         'div',
         { class: 'stations' },
         this.producer(hasUnread),
-        arrow(stored.length > 0),
+        arrow(written > 0),
         this.log(),
         arrow(this.read.length > 0),
         this.consumer(hasUnread),
@@ -209,7 +201,7 @@ export default class StartPlace {
         'p',
         { class: 'journey-status' },
         h('span', { role: 'status' }, this.status()),
-        stored.length > 0 && h('a', { href: '/' }, t('See what the server saw')),
+        written > 0 && h('a', { href: '/' }, t('See what the server saw')),
       ),
     );
   }
@@ -233,32 +225,13 @@ export default class StartPlace {
   }
 
   log() {
-    const shown = this.stored ?? [];
-    const hasPartitions = shown.some(({ partition }) => partition > 0);
-    const next = hasPartitions ? 0 : (shown.at(-1)?.offset ?? -1) + 1;
-    const free = Array.from({ length: this.stored ? Math.max(records_shown - shown.length, 0) : 0 }, (_, at) => at);
-    /** @type {(message: Message) => string} */
-    const placeOf = ({ partition, offset }) =>
-      hasPartitions ? t('partition {}, offset {}', partition, offset) : t('offset {}', offset);
+    const { log } = this.live;
     return station(
       t('Broker'),
       t('A Kafka server. It appends each message to a topic: a list with a name.'),
       h('p', { class: 'topic-name' }, withCode(t('Topic `{}`', topic))),
-      h(
-        'ol',
-        { class: 'topic-log', 'aria-label': t('Messages') },
-        shown.map((message) =>
-          h(
-            'li',
-            { key: message.key },
-            h('span', { title: message.text }, message.text),
-            h('small', null, placeOf(message)),
-          ),
-        ),
-        free.map((at) =>
-          h('li', { class: 'free', 'aria-hidden': 'true' }, h('span'), h('small', null, next > 0 && `${next + at}`)),
-        ),
-      ),
+      log && logPicture(log, { cellWidth: 88, hasLabels: false }),
+      log === null && h('p', { class: 'no-topic' }, t('Your first message creates this topic.')),
     );
   }
 
@@ -271,7 +244,7 @@ export default class StartPlace {
         'button',
         {
           class: `plain ${hasUnread ? 'strong' : ''}`,
-          disabled: !this.stored?.length,
+          disabled: this.written === 0,
           'aria-disabled': this.busy === 'read' && 'true',
           onclick: () => this.readBack(),
         },

@@ -3,14 +3,16 @@
 // messages are shown, and which are open, is in the ?query. So each of these can be a link.
 import { get, path, send } from '../api.mjs';
 import { plural, t, withCode } from '../labels.mjs';
+import { LiveLog } from '../live_log.mjs';
 import { encode, isEmpty, newer, older } from '../model/pages.mjs';
 import { views } from '../model/preview.mjs';
 import { number } from '../model/text.mjs';
 import { Chart, topicChart } from '../parts/chart.mjs';
+import { logPicture } from '../parts/log_picture.mjs';
 import { messages } from '../parts/messages.mjs';
 import { sendForm } from '../parts/send_form.mjs';
-import { topicRails } from '../parts/topic_rails.mjs';
 import { topicTabs } from '../parts/topic_tabs.mjs';
+import { Refresh } from '../refresh.mjs';
 import { TopicReader } from '../topic_reader.mjs';
 import { h } from '../view.mjs';
 
@@ -25,10 +27,14 @@ export default class TopicPlace {
     this.reader = new TopicReader(app, this, location.hash.slice(1));
     this.chart = new Chart(app, topicChart(name));
     this.ready = this.reader.start();
+    this.live = new LiveLog();
+    this.refresh = new Refresh(app, () => this.live.load(name, this.partition).finally(app.redraw));
+    this.ready.then(() => this.refresh.isStopped || this.refresh.now());  // the table comes first
   }
 
   close() {
     this.reader.stop();
+    this.refresh.stop();
     this.chart.close();
   }
 
@@ -121,7 +127,8 @@ export default class TopicPlace {
       topicTabs(this.name, 'Messages'),
       this.app.diagnoses.list((one) => one.topic === this.name),
       this.isSending && sendForm(this.app, topic, this.subjects, (at) => this.sent(at)),
-      topicRails(this),
+      logPicture(this.live.log ?? topic,
+                 { cellWidth: 88, chosen: this.partition, link: (partition) => this.link({ partition }) }),
       this.chart.view(),
       this.transactions(topic),
       this.tools(),

@@ -1,0 +1,15 @@
+// A producer that lives for one transaction. Its start aborts what an earlier producer with the same
+// transactional.id has left open.
+#pragma once
+
+#include <string>
+
+#include "labs/console/cluster/experiment_clients.h"
+
+namespace kraftlab::console {
+
+// {"transactional_id", "key", "value", "commit"}: writes one record. Without `commit`, the producer
+// closes its connections after the write, which the broker cannot tell from a crash.
+json run_transaction(const ClusterAccess& cluster, const std::string& topic, const json& wanted);
+
+}  // namespace kraftlab::console

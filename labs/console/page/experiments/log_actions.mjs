@@ -1,0 +1,298 @@
+// What the buttons of the experiments on one log do. Each action makes real requests, and has the
+// command that makes them in a terminal. The page itself is the consumer: it keeps the position, as a client does.
+import { get, path, send } from '../api.mjs';
+import { t } from '../labels.mjs';
+import { patiently } from '../live_log.mjs';
+import { textOf } from '../model/log_cells.mjs';
+
+/**
+ * @typedef {import('../model/log_cells.mjs').Log} Log
+ * @typedef {import('./guide.mjs').Notes} Notes
+ * @typedef {{ key: string, value: string | null, hours?: number }} Written `hours` ago; null is a tombstone
+ * @typedef {{ positions: Record<number, number>, got: Written[], isCrashed?: boolean }} Consumer
+ * @typedef {object} Scene
+ * @property {number} stage
+ * @property {number} next the number that new topics get
+ * @property {string} topic
+ * @property {string} topic_id
+ * @property {string} shipments the topic with the consumer's work, if the round has one
+ * @property {Log} log
+ * @property {Log} shipped
+ * @property {{ partition: number, offset: number }[]} sent
+ * @property {Record<string, Consumer>} consumers by group, or by isolation level
+ * @typedef {{ terminal: (scene: Scene) => string, act: (scene: Scene) => Promise<Notes | void> }} Action
+ */
+
+export const billing = 'try-billing';
+export const hour_ms = 3_600_000;
+
+/** @type {(names: string[]) => number} */
+export const nextNumber = (names) =>
+  Math.max(0, ...names.map((name) => Number(/^try-(?:orders|shipments)-(\d{1,9})$/.exec(name)?.[1] ?? 0))) + 1;
+
+/** @type {(text: string) => string} */
+const quoted = (text) => (/^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+
+/** @type {(name: string, topic: string, ...options: unknown[]) => string} */
+const tool = (name, topic, ...options) =>
+  [`kafka-${name}.sh --bootstrap-server $BOOTSTRAP --topic ${topic}`, ...options.filter(Boolean)].join(' ');
+
+/** @type {(...lines: string[]) => string} */
+const python = (...lines) =>
+  `python3 -c 'import os, sys, time; from confluent_kafka import Producer\n${lines.join('\n')}' $BOOTSTRAP`;
+
+/** @type {(topic: string, part: string, body: object) => Promise<any>} */
+const post = (topic, part, body) => patiently(() => send('POST', path('api', 'topics', topic, part), body));
+
+/** @type {(topic: string) => Promise<Log>} */
+const logOf = (topic) => patiently(() => get(path('api', 'topics', topic, 'log')));
+
+// The topics of the previous round, unless somebody has replaced them with topics of their own.
+async function deleteOwnTopics() {
+  for (const [name, id] of JSON.parse(sessionStorage.getItem('try-topics') ?? '[]')) {
+    const address = path('api', 'topics', name);
+    const topic = await get(address).catch((error) => (error.status === 404 ? null : Promise.reject(error)));
+    if (topic?.topic_id === id) await send('DELETE', address);
+  }
+}
+
+/**
+ * Creates the topics, and then takes the other actions.
+ * @type {(topics: { partitions?: number, config?: Record<string, unknown>, ships?: boolean }, ...actions: Action[]) => Action}
+ */
+export function setUp({ partitions = 1, config = {}, ships = false }, ...actions) {
+  const settings = Object.entries(config).map(([name, value]) => `--config ${name}=${value}`);
+  /** @type {(scene: Scene) => { topic: string, shipments: string }} */
+  const namesIn = ({ next }) => ({ topic: `try-orders-${next}`, shipments: ships ? `try-shipments-${next}` : '' });
+  return {
+    terminal: (scene) => {
+      const names = namesIn(scene);
+      const creations = Object.values(names)
+        .filter(Boolean)
+        .map((name) => tool('topics', name, `--create --partitions ${partitions} --replication-factor 1`, ...settings));
+      return [...creations, ...actions.map(({ terminal }) => terminal({ ...scene, ...names }))].join('\n');
+    },
+    act: async (scene) => {
+      await deleteOwnTopics();
+      const names = namesIn(scene);
+      const own = [];
+      for (const name of Object.values(names).filter(Boolean)) {
+        await send('POST', '/api/topics', { name, partitions, replication_factor: 1, config });
+        own.push([name, (await logOf(name)).topic_id]);
+        sessionStorage.setItem('try-topics', JSON.stringify(own));
+      }
+      let notes = { ...names, topic_id: own[0][1], sent: [], consumers: {} };
+      for (const { act } of actions) notes = { ...notes, ...(await act({ ...scene, ...notes })) };
+      return notes;
+    },
+  };
+}
+
+/** @type {(topic: string, records: Written[]) => string} */
+function producerCommand(topic, records) {
+  if (records.every(({ hours, value }) => hours === undefined && value !== null)) {
+    const words = records.flatMap(({ key, value }) => [key, value ?? ''].map(quoted)).join(' ');
+    return `printf '%s\\t%s\\n' ${words} | ${tool('console-producer', topic, '--reader-property parse.key=true')}`;
+  }
+  // The console producer cannot set a timestamp.
+  const rows = records.map(
+    ({ key, value, hours = 0 }) =>
+      `(${JSON.stringify(key)}, ${value === null ? 'None' : JSON.stringify(value)}, ${hours})`,
+  );
+  return python(
+    'producer = Producer({"bootstrap.servers": sys.argv[1]})',
+    `for key, value, hours in [${rows.join(', ').replaceAll("'", "'\\''")}]:`,
+    `    producer.produce("${topic}", value, key, timestamp=int((time.time() - hours * 3600) * 1000)); producer.flush()`,
+  );
+}
+
+/** @type {(topic: string, records: Written[]) => Promise<Scene['sent']>} */
+async function write(topic, records) {
+  const sent = [];
+  for (const { key, value, hours } of records) {
+    sent.push(
+      await post(topic, 'records', { key, value, timestamp_ms: hours ? Date.now() - hours * hour_ms : undefined }),
+    );
+  }
+  return sent;
+}
+
+/** @type {(...records: Written[]) => Action} */
+export const produce = (...records) => ({
+  terminal: ({ topic }) => producerCommand(topic, records),
+  act: async ({ topic, sent }) => ({ sent: [...sent, ...(await write(topic, records))] }),
+});
+
+/** @type {() => Action} */
+export const addPartition = () => ({
+  terminal: ({ topic, log }) => tool('topics', topic, `--alter --partitions ${log.partitions.length + 1}`),
+  act: ({ topic, log }) => post(topic, 'partitions', { partitions: log.partitions.length + 1 }),
+});
+
+/** @type {(config: Record<string, unknown>) => Action} */
+export const configure = (config) => ({
+  terminal: ({ topic }) =>
+    tool(
+      'configs',
+      topic,
+      '--alter --add-config',
+      Object.entries(config)
+        .map((pair) => pair.join('='))
+        .join(','),
+    ),
+  act: ({ topic }) => post(topic, 'config', { config }),
+});
+
+/** @type {(log: Log, group: string, partition?: number) => number | undefined} */
+export const committedBy = ({ groups }, group, partition = 0) =>
+  groups.find(({ id }) => id === group)?.offsets[partition];
+
+/** @type {(scene: Scene, name: string, changes: Partial<Consumer>) => { consumers: Scene['consumers'] }} */
+const changed = ({ consumers }, name, changes) => ({
+  consumers: { ...consumers, [name]: { positions: {}, got: [], .../** @type {{}} */ (consumers[name]), ...changes } },
+});
+
+// The first partition with unread records. Without a position or a commit, it is auto.offset.reset=earliest.
+/** @type {(scene: Scene, group: string) => { partition: number, from: number, count: number }} */
+export function unreadBy({ log, consumers }, group) {
+  const all = log.partitions.map(({ index, start, end }) => {
+    const from = Math.max(consumers[group]?.positions[index] ?? committedBy(log, group, index) ?? start, start);
+    return { partition: index, from, count: end - from };
+  });
+  return all.find(({ count }) => count > 0) ?? all[0];
+}
+
+/** @type {(topic: string, query: Record<string, any>) => Promise<{ got: Written[], to: number }>} */
+async function fetched(topic, query) {
+  const address = `${path('api', 'topics', topic, 'records')}?recorded&${new URLSearchParams(query)}`;
+  const { records, ranges } = await patiently(() => get(address));
+  records.sort((/** @type {any} */ a, /** @type {any} */ b) => a.offset - b.offset);
+  const got = records.map((/** @type {any} */ { key, value }) => ({ key: textOf(key), value: value && textOf(value) }));
+  return { got, to: ranges[0].to };
+}
+
+/** @type {(group: string, limit: number) => Action} it commits nothing */
+export const read = (group, limit) => ({
+  terminal: (scene) => {
+    const { partition, from } = unreadBy(scene, group);
+    return tool('console-consumer', scene.topic, `--partition ${partition} --offset ${from} --max-messages ${limit}`);
+  },
+  act: async (scene) => {
+    const { partition, from } = unreadBy(scene, group);
+    const { got, to } = await fetched(scene.topic, { partition, from, limit });
+    const positions = { ...scene.consumers[group]?.positions, [partition]: to };
+    return changed(scene, group, { positions, got, isCrashed: false });
+  },
+});
+
+/** @type {(group: string, offsetsIn: (scene: Scene) => Record<number, number>) => Action} */
+export const commitTo = (group, offsetsIn) => ({
+  terminal: (scene) =>
+    Object.entries(offsetsIn(scene))
+      .map(([partition, offset]) =>
+        tool(
+          'consumer-groups',
+          `${scene.topic}:${partition}`,
+          `--group ${group} --reset-offsets --to-offset ${offset} --execute`,
+        ),
+      )
+      .join('\n'),
+  act: async (scene) => {
+    for (const [partition, offset] of Object.entries(offsetsIn(scene))) {
+      const body = { topic: scene.topic, partition: Number(partition), offset };
+      await patiently(() => send('POST', path('api', 'groups', group, 'offsets'), body));
+    }
+  },
+});
+
+/** @type {(group: string) => Action} */
+export const commit = (group) => commitTo(group, ({ consumers }) => consumers[group]?.positions ?? {});
+
+/** @type {(group: string, offset: number) => Action} the consumer stops first */
+export function rewind(group, offset) {
+  const { terminal, act } = commitTo(group, ({ log }) =>
+    Object.fromEntries(log.partitions.map(({ index }) => [index, offset])),
+  );
+  return { terminal, act: (scene) => act(scene).then(() => changed(scene, group, { positions: {}, got: [] })) };
+}
+
+/**
+ * A consumer starts in a topic with one partition, reads to the end, ships the orders if the round does that, and commits.
+ * @type {(group: string, reset?: 'earliest' | 'latest') => Action}
+ */
+export function consume(group, reset = 'earliest') {
+  /** @type {(log: Log) => number} */
+  const startIn = (log) => committedBy(log, group) ?? log.partitions[0][reset === 'latest' ? 'end' : 'start'];
+  return {
+    terminal: ({ topic, shipments, log }) => {
+      const count = log.partitions[0].end - startIn(log);
+      const until = count > 0 ? `--max-messages ${count}` : '--timeout-ms 10000';
+      const command = tool(
+        'console-consumer',
+        topic,
+        `--group ${group}`,
+        reset === 'earliest' && '--from-beginning',
+        until,
+      );
+      if (!shipments) return command;
+      return `${command} --formatter-property print.key=true |\n  ${tool('console-producer', shipments, '--reader-property parse.key=true')}`;
+    },
+    act: async (scene) => {
+      const { got, to } = await fetched(scene.topic, { partition: 0, from: startIn(await logOf(scene.topic)) });
+      if (scene.shipments) await write(scene.shipments, got);
+      await commitTo(group, () => ({ 0: to })).act(scene);
+      return changed(scene, group, { positions: {}, got, isCrashed: false });
+    },
+  };
+}
+
+/** @type {(group: string) => Action} the order that the consumer has read */
+export function ship(group) {
+  const ordersIn = (/** @type {Scene} */ { consumers }) => consumers[group]?.got ?? [];
+  return {
+    terminal: (scene) => (ordersIn(scene).length > 0 ? producerCommand(scene.shipments, ordersIn(scene)) : ''),
+    act: async (scene) => void (await write(scene.shipments, ordersIn(scene))),
+  };
+}
+
+/** @type {(group: string) => Action} */
+export const crash = (group) => ({
+  terminal: () => '',
+  act: async (scene) => changed(scene, group, { positions: {}, got: [], isCrashed: true }),
+});
+
+/** @type {(record: Written, commits: boolean) => Action} without a commit, the producer crashes */
+export const transact = ({ key, value }, commits) => ({
+  terminal: ({ topic }) =>
+    python(
+      `producer = Producer({"bootstrap.servers": sys.argv[1], "transactional.id": "${topic}", "transaction.timeout.ms": 600000})`,
+      'producer.init_transactions(); producer.begin_transaction()',
+      `producer.produce("${topic}", ${[value, key].map((text) => JSON.stringify(text).replaceAll("'", "'\\''")).join(', ')})`,
+      commits ? 'producer.commit_transaction()' : 'producer.flush(); os._exit(0)',
+    ),
+  act: async ({ topic }) =>
+    void (await post(topic, 'transactions', { transactional_id: topic, key, value, commit: commits })),
+});
+
+export const levels = ['read_uncommitted', 'read_committed'];
+
+/** @type {() => Action} */
+export const readAtBothLevels = () => ({
+  terminal: ({ topic }) =>
+    levels
+      .map((level) =>
+        tool('console-consumer', topic, `--partition 0 --offset earliest --isolation-level ${level} --timeout-ms 3000`),
+      )
+      .join('\n'),
+  act: async (scene) => {
+    let { consumers } = scene;
+    for (const isolation of levels) {
+      const { got } = await fetched(scene.topic, { partition: 0, from: 0, isolation });
+      ({ consumers } = changed({ ...scene, consumers }, isolation, { got }));
+    }
+    return { consumers };
+  },
+});
+
+/** @type {(records: Written[]) => string} */
+export const valuesOf = (records) => records.map(({ value }) => `\`${value}\``).join(', ') || t('nothing');

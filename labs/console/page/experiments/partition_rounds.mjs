@@ -1,0 +1,202 @@
+// The experiment "Where does a record go?".
+import { t } from '../labels.mjs';
+import { correct, wrong } from './guide.mjs';
+import {
+  addPartition,
+  billing,
+  commit,
+  committedBy,
+  consume,
+  produce,
+  read,
+  rewind,
+  setUp,
+  valuesOf,
+} from './log_actions.mjs';
+import { onOneLog, outcome, records, step, waiting } from './log_script.mjs';
+
+/** @typedef {import('./log_script.mjs').Round} Round */
+
+const shipping = 'try-shipping';
+const audit = 'try-audit';
+
+/** @type {() => Round} */
+const keys = () => ({
+  title: t('Keys and partitions'),
+  setup: 2,
+  question: t(
+    "Bob's first order is in partition 0. He sends a second one. Then you add a fourth partition, and he sends a third. Where do these two orders go?",
+  ),
+  choices: [
+    wrong(
+      t('Each goes to the partition with the fewest records.'),
+      t(
+        'The producer does not look at the sizes. For a record with a key, only the key and the number of partitions count.',
+      ),
+    ),
+    wrong(
+      t("Both go to partition 0, because Kafka remembers each key's partition."),
+      t('Nobody remembers it. The producer computes the partition again for each record.'),
+    ),
+    correct(
+      t('The second goes to partition 0, but the third may go elsewhere.'),
+      t(
+        "The producer takes a hash of the key, modulo the number of partitions. So a key's records stay together and in order, until that number changes. Old records never move, and there is no order between partitions.",
+      ),
+    ),
+  ],
+  stages: [
+    step(
+      t('A topic consists of partitions. Each partition is a log: a list that grows only at its end.'),
+      t('Create a topic with three partitions'),
+      setUp({ partitions: 3 }),
+    ),
+    step(
+      t(
+        "Each order is a record. Its key is the customer, and its value is the item. A record's offset is its place in its partition, counted from 0.",
+      ),
+      t('Send four orders'),
+      produce(...records('ann bread', 'bob tea', 'joe rice', 'ann jam')),
+    ),
+    step(
+      t('Records with the same key have the same color.'),
+      t("Send Bob's second order"),
+      produce(...records('bob milk')),
+    ),
+    step(t('The shop grows, and needs more partitions.'), t('Add a partition'), addPartition()),
+    waiting(t('The broker creates the partition …'), ({ log }) => log.partitions.length > 3 && {}),
+    step(t('No record has moved to the new partition.'), t("Send Bob's third order"), produce(...records('bob salt'))),
+  ],
+  result: ({ sent: [, tea, , , milk, salt] }) =>
+    outcome(
+      tea.partition === milk.partition && milk.partition !== salt.partition,
+      t(
+        "Bob's orders went to the partitions {}, {} and {}. This page uses the hash of Java's producer. kcat and other clients with librdkafka use another one by default.",
+        tea.partition,
+        milk.partition,
+        salt.partition,
+      ),
+    ),
+});
+
+/** @type {() => Round} */
+const groups = () => ({
+  title: t('Two groups'),
+  setup: 3,
+  question: t(
+    'The group `try-billing` has read three of four orders, and committed. Now another group, `try-shipping`, starts at the beginning. What does it get?',
+  ),
+  choices: [
+    wrong(
+      t('Only the fourth order, because the others have been consumed.'),
+      t('A queue would do that. In a log, neither reading nor committing removes a record.'),
+    ),
+    correct(
+      t('All four orders.'),
+      t(
+        "Reading removes nothing. Each group has its own committed offset, so groups do not affect each other. A group's lag is the distance from that offset to the end of the log.",
+      ),
+    ),
+    wrong(
+      t('Nothing, until the first group has finished.'),
+      t('A group locks nothing. Any number of groups can read a partition at the same time.'),
+    ),
+  ],
+  stages: [
+    step(
+      t('This round has a new topic with one partition.'),
+      t('Send four orders'),
+      setUp({}, produce(...records('ann bread', 'bob tea', 'joe rice', 'ann jam'))),
+    ),
+    step(
+      t(
+        "A consumer reads records in order, and belongs to a group. Its position △ is the offset that it will read next. Only the consumer's memory has it.",
+      ),
+      t('Read three orders'),
+      read(billing, 3),
+    ),
+    step(
+      t('A commit ▲ stores that position in the broker, so that the group can continue there after a restart.'),
+      t('Commit'),
+      commit(billing),
+    ),
+    step(t('The second group reads what it finds, and commits.'), t('Read as the second group'), consume(shipping)),
+    step(t('Watch the lag of both groups.'), t('Send another order'), produce(...records('eve soap'))),
+  ],
+  result: ({ log, consumers }) => {
+    const [{ end, cells = [] }] = log.partitions;
+    const lags = [billing, shipping].map((group) => end - (committedBy(log, group) ?? 0));
+    const { got } = consumers[shipping];
+    const facts = t(
+      '`try-shipping` got {}. Records in the log: {}. The lags are {} and {}.',
+      valuesOf(got),
+      cells.length,
+      ...lags,
+    );
+    return outcome(got.length === 4, facts);
+  },
+});
+
+/** @type {() => Round} */
+const starts = () => ({
+  title: t('Where a group starts'),
+  setup: 2,
+  question: t(
+    'A new group, `try-audit`, starts with the default settings of the Java client. Then a fourth order arrives. What does that group get?',
+  ),
+  choices: [
+    wrong(t('All four orders.'), t('That needs `auto.offset.reset=earliest`, which is not the default.')),
+    correct(
+      t('Only the fourth order.'),
+      t(
+        'A group without a committed offset starts where `auto.offset.reset` says, and the default is `latest`: the end of the log. Once a group has committed, that offset counts. To read records again, stop the group, and move its offset back.',
+      ),
+    ),
+    wrong(
+      t('Nothing, because it has no committed offset.'),
+      t('A missing offset is no error, unless you set `auto.offset.reset=none`.'),
+    ),
+  ],
+  stages: [
+    step(
+      t('This round has a new topic with one partition.'),
+      t('Send three orders'),
+      setUp({}, produce(...records('ann bread', 'bob tea', 'joe rice'))),
+    ),
+    step(t('The group `try-billing` reads from the beginning, and commits.'), t('Read all orders'), consume(billing)),
+    step(t('The new group has never committed an offset.'), t('Start the new group'), consume(audit, 'latest')),
+    step(t('Its first commit shows where it has started.'), t('Send another order'), produce(...records('eve soap'))),
+    step(t('The new group continues at its committed offset.'), t('Read as the new group'), consume(audit, 'latest')),
+    step(
+      t('`try-billing` had a bug, and must process the orders from offset 1 again.'),
+      t('Rewind it to offset 1'),
+      rewind(billing, 1),
+    ),
+    step(t('Only its offset has changed, and so has its lag.'), t('Read again'), consume(billing)),
+  ],
+  result: ({ consumers: { [audit]: late, [billing]: rewound } }) =>
+    outcome(
+      late.got.length === 1 && rewound.got.length === 3,
+      t('`try-audit` got {}. After the rewind, `try-billing` got {}.', valuesOf(late.got), valuesOf(rewound.got)),
+    ),
+});
+
+/** @type {() => import('./log_script.mjs').LogScript} */
+export const script = () => ({
+  id: 'partitions-experiment',
+  heading: t('Partitions and offsets'),
+  title: t('Experiment: where does a record go?'),
+  intro: t(
+    'In three rounds, you write orders to a real topic, and read them. You predict each result first. Each round deletes the topic of the one before.',
+  ),
+  conclusion: t('Now try your own ideas below. Records from other programs, such as kcat, appear in the picture, too.'),
+  rounds: onOneLog(keys(), groups(), starts()),
+  playground: setUp({ partitions: 3 }),
+  buttons: (typed) => [
+    [t('Send'), produce(typed)],
+    [t('Read one record'), read(billing, 1)],
+    [t('Commit'), commit(billing)],
+    [t('Rewind'), rewind(billing, 0)],
+    [t('Add a partition'), addPartition()],
+  ],
+});

@@ -1,0 +1,49 @@
+// LiveLog: the end of a topic's log, as the page last saw it. parts/log_picture.mjs draws it.
+import { get, path } from './api.mjs';
+import { withCells } from './model/log_cells.mjs';
+
+const retry_ms = 100;
+const tries_max = 80;
+
+// Kafka's retriable errors, which a new topic, group or segment causes for a moment.
+const retriable = /UNKNOWN_TOPIC|NOT_LEADER|no leader|COORDINATOR|OFFSET_OUT_OF_RANGE/;
+
+/** @type {<T>(request: () => Promise<T>) => Promise<T>} */
+export async function patiently(request) {
+  for (let tries = 1; ; ++tries) {
+    try {
+      return await request();
+    } catch (/** @type {any} */ error) {
+      if (tries === tries_max || !retriable.test(error.message)) throw error;
+      await new Promise((done) => setTimeout(done, retry_ms));
+    }
+  }
+}
+
+/** @type {() => Promise<string[]>} */
+export const topicNames = async () =>
+  (await get('/api/topics?names')).topics.map((/** @type {{ name: string }} */ { name }) => name);
+
+export class LiveLog {
+  /** @type {import('./model/log_cells.mjs').Log | null | undefined} null without a topic, undefined while unknown */
+  log;
+  /** @type {import('./model/log_cells.mjs').Log | undefined} it outlasts a failed request */
+  remembered;
+
+  /**
+   * The caller waits for one call before it makes the next.
+   * @param {string | null} topic
+   * @param {number} [partition] without one, the first few have records
+   */
+  async load(topic, partition) {
+    const query = partition === undefined ? '' : `?partition=${partition}`;
+    const isGone = (/** @type {any} */ error) => (error.status === 404 ? null : Promise.reject(error));
+    try {
+      const log = topic && (await patiently(() => get(path('api', 'topics', topic, 'log') + query).catch(isGone)));
+      this.log = log ? (this.remembered = withCells(log, this.remembered)) : null;
+    } catch (error) {
+      this.log = undefined;
+      throw error;
+    }
+  }
+}
