@@ -25,8 +25,12 @@ void SimClient::after(int64_t ms, std::function<void()> work) {
   timers_.run_at(host_.now_ms() + ms, host_.now_ms(), std::move(work));
 }
 
+// A real client prefers the brokers that it can reach. One that tried a lost broker again and again
+// would miss the deadlines of the final checks by chance.
 int32_t SimClient::some_broker() {
-  return brokers_[world_.random().below(brokers_.size())];
+  std::vector<int32_t> left = brokers_;
+  std::erase_if(left, [this](int32_t id) { return host_.loop().wire().is_lost(id); });
+  return left[world_.random().below(left.size())];
 }
 
 void SimClient::refresh(std::function<void()> then) {

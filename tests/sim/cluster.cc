@@ -174,7 +174,7 @@ void Cluster::start_later(int32_t id, int64_t after_us) {
 
 void Cluster::start(int32_t id) {
   SimMachine& machine = machines_.at(id);
-  if (machine.node || machine.is_lost) {
+  if (machine.node || is_lost(id)) {
     return;
   }
   if (before_start) {

@@ -64,7 +64,6 @@ struct SimMachine {
   Life life = nobody;
   int lives = 0;
   bool is_replaced = false;        // another machine has its id
-  bool is_lost = false;            // it never starts again
   bool stays_down = false;         // until start() is called
   bool is_stopping = false;        // it was asked to end
   bool had_disk_fault = false;     // a process of it may end with an error
@@ -89,6 +88,9 @@ class Cluster {
   void power_loss(int32_t id, int64_t down_us);
   void stop(int32_t id, int64_t down_us);
   void pause(int32_t id, int64_t for_us);
+  // The node is down, and never starts again.
+  void lose(int32_t id) { wire_.lose_node(id); }
+  bool is_lost(int32_t id) const { return wire_.is_lost(id); }
   // Starts the broker on a new machine, with a copy of its files or with new ones. Returns the old
   // machine, whose process goes on until retire().
   SimMachine& replace(int32_t id, bool copies_files);

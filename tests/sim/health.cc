@@ -18,7 +18,7 @@ bool topics_have_healed(Cluster& cluster, std::string& why) {
     return false;
   }
   const MetadataImage& image = node->image();
-  const auto is_lost = [&](int32_t id) { return cluster.machine(id).is_lost; };
+  const auto is_lost = [&](int32_t id) { return cluster.is_lost(id); };
   for (const int32_t id : cluster.brokers()) {
     if (is_lost(id)) {
       continue;
@@ -55,7 +55,7 @@ bool topics_have_healed(Cluster& cluster, std::string& why) {
 
 bool nodes_have_caught_up(Cluster& cluster, int64_t offset, std::string& why) {
   for (const auto& [id, machine] : cluster.machines()) {
-    if (machine.is_lost) {
+    if (cluster.is_lost(id)) {
       continue;
     }
     if (!machine.node) {

@@ -82,7 +82,7 @@ void lose_a_broker(World& world, Cluster& cluster, FaultInjector& injector) {
   const int32_t lost = candidates[world.random().below(candidates.size())];
   world.trace(fmt::format("** node {} dies, and never returns", lost));
   world.one_in(4) ? cluster.kill(lost, 0) : cluster.power_loss(lost, 0);
-  cluster.machine(lost).is_lost = true;
+  cluster.lose(lost);
   await_health(world, cluster, "every partition has a leader without the lost broker");
   if (world.one_in(2)) {
     std::vector<int32_t> others = cluster.brokers();

@@ -65,6 +65,8 @@ class Wire {
   // Node n runs on machine n until it is replaced. A client's number is its machine.
   Machine machine_of(int32_t node) const;
   void move_node(int32_t node, Machine to) { moved_nodes_[node] = to; }
+  void lose_node(int32_t node) { lost_node_ = node; }  // it never starts again
+  bool is_lost(int32_t node) const { return node == lost_node_; }
   void process_begins(Machine machine) { sent_frames_.process_begins(machine); }
   void process_ends(Life life);       // its ends are closed
   void power_fails(Machine machine);  // its ends are gone without a word
@@ -153,6 +155,7 @@ class Wire {
   int64_t low_us_ = 50;
   int64_t high_us_ = 200;
   std::map<int32_t, Machine> moved_nodes_;
+  int32_t lost_node_ = -1;
   std::map<Machine, int64_t> slow_;
   std::map<Link, bool> cuts_;
   std::map<Link, std::vector<std::function<void()>>> held_;
