@@ -46,10 +46,10 @@ ROUNDS = {
     "partitions": [
         ("the third may go elsewhere", "Bob's orders went to the partitions 0, 0 and 2.", []),
         ("All four orders", "try-shipping got bread, tea, rice, jam. Records in the log: 5. The lags are 2 and 1.", []),
-        ("Only the fourth order", "try-audit got soap. After the rewind, try-billing got tea, rice, soap.", []),
+        ("Only the fourth order", "try-billing got tea, rice after the rewind. try-audit got soap.", []),
     ],
     "retention": [
-        ("The three in the first", "the offsets 0, 1, 2. Orders that try-billing had not read: 2.", ["deleted"] * 3),
+        ("The three in the first", "the offsets 0, 1, 2. try-billing had not read 2 of these orders.", ["deleted"] * 3),
         (
             "Kyiv, Riga and Bern",
             "0, 1. Only when the active segment was closed did it also remove 2, 5.",
@@ -236,6 +236,7 @@ def test_a_round_survives_a_reload_and_notices_that_its_topic_is_gone(bench):
     page.reload()
     expect(page.locator(".log-row em")).to_have_text([f"{hours} h old" for hours in (11, 10, 9, 6, 4, 1)] + ["new"])
     expect(page.locator(".segment")).to_have_text(["segment 0", "segment 3", "active segment"])
+    expect(page.get_by_role("heading", name="try-orders-1")).to_contain_text("segment.ms=10800000")
     admin = AdminClient({"bootstrap.servers": bench.clicked.bootstrap})
     admin.delete_topics(["try-orders-1"])["try-orders-1"].result(60)
     expect(guide).to_contain_text("The topic try-orders-1 has been deleted. The round did not plan that")

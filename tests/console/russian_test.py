@@ -21,7 +21,8 @@ TEXTS = """() => {
 NAMES = re.compile(
     r"\./lab [\w -]+|Hello, Kafka|high watermark|\w+-(orders|receipts)[\w-]*|acks(=\w+)?|pre-vote|no-ops?|(un)?fence"
     r"|\b(heartbeat|kraftlab|Apache|Kafka|Python|Java|Go|ACL|ISR|ID|Fetch|all|packing|hello|__consumer_offsets|customers|shop)\b"
-    r"|\b(Produce|JSON|Hex|null|classic|range|Stable|Empty|\w+Rebalance|consumer-\w[\w-]*)\b|[\w.]+(\.id|=[\w-]+)",
+    r"|\b(Produce|JSON|Hex|null|classic|range|Stable|Empty|\w+Rebalance|consumer-\w[\w-]*)\b|[\w.]+(\.id|=[\w-]+)"
+    r"|\b(try-[\w-]+|kcat|librdkafka)\b|^((ann|bob|joe|eve): \w+|commit|abort)$",
     re.I,
 )
 
@@ -70,3 +71,28 @@ def test_the_pages_have_no_english_label(tmp_path, new_page):
         page.goto(f"{console.address}/quorum")
         expect(page.get_by_role("list", name="Что произошло")).to_contain_text("голосует за узел")
         assert_russian(page, "quorum")
+
+
+@pytest.mark.timeout(600)
+def test_the_experiments_on_a_log_have_no_english_label(tmp_path, new_page):
+    page = new_page(locale="en-US", viewport={"width": 800, "height": 800})
+    step = page.locator(".next-step .strong[aria-disabled=false]")
+    skip = button(page, "Пропустить вопрос")
+    with three_nodes(tmp_path) as console:
+        page.goto(f"{console.address}/experiments")
+        page.get_by_label("Language of the texts").select_option("ru")
+        for name in ("partitions", "retention", "delivery"):
+            page.goto(f"{console.address}/experiments/{name}")
+            title, clicks = "", 0
+            while title != "Завершить":
+                control = step.or_(skip)
+                expect(control).to_be_visible(**SLOW)
+                assert_russian(page, f"{name}-{(clicks := clicks + 1)}")
+                title = control.inner_text()
+                assert title != "Повторить раунд"
+                control.click()
+                page.evaluate("() => new Promise(requestAnimationFrame)")
+            button(page, "Создать топик для своих идей").click()
+            button(page, "Отправить").first.click()
+            expect(page.locator(".log-row li")).to_have_count(1)
+            assert_russian(page, f"{name}-free")

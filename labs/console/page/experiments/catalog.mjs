@@ -10,7 +10,7 @@ export const experiments = () => [
   {
     id: 'partitions-experiment',
     address: '/experiments/partitions',
-    minutes: 4,
+    minutes: 5,
     note: 'partition',
     lab: '04',
     sketch: ['0000', '11', '222'],
@@ -21,7 +21,7 @@ export const experiments = () => [
   {
     id: 'retention-experiment',
     address: '/experiments/retention',
-    minutes: 4,
+    minutes: 5,
     note: 'retention',
     lab: '06',
     sketch: ['xxx 01 20', '', 'x1x20 01'],
@@ -32,7 +32,7 @@ export const experiments = () => [
   {
     id: 'delivery-experiment',
     address: '/experiments/delivery',
-    minutes: 4,
+    minutes: 5,
     note: 'delivery',
     lab: '11',
     sketch: ['201>x01', '', '201>2201'],

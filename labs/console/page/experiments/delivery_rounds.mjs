@@ -30,7 +30,7 @@ const beginning = () => [
   ),
   step(
     t(
-      "The consumer's position △ is only in its memory. A commit ▲ stores it in the broker. After a restart, the consumer continues at the commit, or else at the beginning.",
+      "The consumer's position △ is only in its memory. A commit ▲ stores it in the broker. Without a commit, this consumer starts at the beginning, because it has `auto.offset.reset=earliest`.",
     ),
     t('Read the first order'),
     read(group, 1),
@@ -126,7 +126,7 @@ const transaction = () => ({
     correct(
       t('Only `bread`.'),
       t(
-        'It stops at the last stable offset ◆, where the oldest open transaction begins. A restart of the producer, or a timeout, aborts that transaction. An aborted record stays in the log: `read_committed` skips it, and `read_uncommitted` does not.',
+        '`read_committed` stops at the last stable offset ◆, where the oldest open transaction begins. A restart of the producer, or a timeout, aborts that transaction. An aborted record stays in the log: `read_committed` skips it, and `read_uncommitted` does not.',
       ),
     ),
   ],
@@ -138,7 +138,7 @@ const transaction = () => ({
     ),
     step(
       t(
-        'A producer can write in a transaction. Its records enter the log at once, and a marker later says whether they are committed or aborted.',
+        "A transaction makes a producer's records count all together, or not at all. They enter the log at once. A marker later says whether the transaction is committed or aborted. That is not a consumer's commit ▲.",
       ),
       t('Send an order in a transaction, and crash'),
       transact(tea, false),
@@ -148,10 +148,16 @@ const transaction = () => ({
       t('Send another order'),
       produce(...records('joe rice')),
     ),
-    step(t('Two consumers read the topic, one at each isolation level.'), t('Read with both'), readAtBothLevels()),
+    step(
+      t('One consumer has `read_committed`. Another has `read_uncommitted`, and ignores transactions.'),
+      t('Read with both'),
+      readAtBothLevels(),
+    ),
     noting(({ consumers }) => ({ early: consumers })),
     step(
-      t('The producer starts again with the same `transactional.id`. It sends its order again, and commits.'),
+      t(
+        'The producer starts again under the same name, its `transactional.id`. It sends its order again, and commits.',
+      ),
       t('Restart the producer'),
       transact(tea, true),
     ),
@@ -183,7 +189,9 @@ export const script = () => ({
   intro: t(
     'In three rounds, you crash a consumer and a producer of a real topic. You predict each result first. Each round deletes the topic of the one before.',
   ),
-  conclusion: t('Now try your own ideas below. For example, read several orders before you commit, and then crash.'),
+  conclusion: t(
+    'Now try your own ideas below. For example, read several orders, commit, and crash. The next read restarts the consumer.',
+  ),
   rounds: onOneLog(commitFirst(), workFirst(), transaction()),
   playground: setUp({ ships: true }),
   buttons: (typed) => [

@@ -41,7 +41,7 @@ const keys = () => ({
     correct(
       t('The second goes to partition 0, but the third may go elsewhere.'),
       t(
-        "The producer takes a hash of the key, modulo the number of partitions. So a key's records stay together and in order, until that number changes. Old records never move, and there is no order between partitions.",
+        "The producer turns the key into a number, its hash, and divides it by the number of partitions. The remainder is the partition. So a key's records stay together and in order, until you add partitions. Old records never move, and partitions have no common order.",
       ),
     ),
   ],
@@ -53,7 +53,7 @@ const keys = () => ({
     ),
     step(
       t(
-        "Each order is a record. Its key is the customer, and its value is the item. A record's offset is its place in its partition, counted from 0.",
+        'Each order is a message, or record. Its key is the customer, its value is the item, and its offset is its place in the partition.',
       ),
       t('Send four orders'),
       produce(...records('ann bread', 'bob tea', 'joe rice', 'ann jam')),
@@ -70,12 +70,7 @@ const keys = () => ({
   result: ({ sent: [, tea, , , milk, salt] }) =>
     outcome(
       tea.partition === milk.partition && milk.partition !== salt.partition,
-      t(
-        "Bob's orders went to the partitions {}, {} and {}. This page uses the hash of Java's producer. kcat and other clients with librdkafka use another one by default.",
-        tea.partition,
-        milk.partition,
-        salt.partition,
-      ),
+      t("Bob's orders went to the partitions {}, {} and {}.", tea.partition, milk.partition, salt.partition),
     ),
 });
 
@@ -93,9 +88,7 @@ const groups = () => ({
     ),
     correct(
       t('All four orders.'),
-      t(
-        "Reading removes nothing. Each group has its own committed offset, so groups do not affect each other. A group's lag is the distance from that offset to the end of the log.",
-      ),
+      t('Reading removes nothing. Each group has its own committed offset, where it continues after a restart.'),
     ),
     wrong(
       t('Nothing, until the first group has finished.'),
@@ -109,14 +102,12 @@ const groups = () => ({
       setUp({}, produce(...records('ann bread', 'bob tea', 'joe rice', 'ann jam'))),
     ),
     step(
-      t(
-        "A consumer reads records in order, and belongs to a group. Its position △ is the offset that it will read next. Only the consumer's memory has it.",
-      ),
+      t('A consumer reads for a group. Its position △, the next offset to read, is only in its memory.'),
       t('Read three orders'),
       read(billing, 3),
     ),
     step(
-      t('A commit ▲ stores that position in the broker, so that the group can continue there after a restart.'),
+      t("A commit ▲ stores that position in the broker. The group's lag is the distance from there to the log's end."),
       t('Commit'),
       commit(billing),
     ),
@@ -140,7 +131,7 @@ const groups = () => ({
 /** @type {() => Round} */
 const starts = () => ({
   title: t('Where a group starts'),
-  setup: 2,
+  setup: 4,
   question: t(
     'A new group, `try-audit`, starts with the default settings of the Java client. Then a fourth order arrives. What does that group get?',
   ),
@@ -149,7 +140,7 @@ const starts = () => ({
     correct(
       t('Only the fourth order.'),
       t(
-        'A group without a committed offset starts where `auto.offset.reset` says, and the default is `latest`: the end of the log. Once a group has committed, that offset counts. To read records again, stop the group, and move its offset back.',
+        'A group without a committed offset starts where `auto.offset.reset` says. The default is `latest`: the end of the log.',
       ),
     ),
     wrong(
@@ -164,20 +155,20 @@ const starts = () => ({
       setUp({}, produce(...records('ann bread', 'bob tea', 'joe rice'))),
     ),
     step(t('The group `try-billing` reads from the beginning, and commits.'), t('Read all orders'), consume(billing)),
+    step(
+      t('To repeat its work from offset 1, you stop the group, and move its offset back.'),
+      t('Rewind the group'),
+      rewind(billing, 1),
+    ),
+    step(t('The log is unchanged.'), t('Read again'), consume(billing)),
     step(t('The new group has never committed an offset.'), t('Start the new group'), consume(audit, 'latest')),
     step(t('Its first commit shows where it has started.'), t('Send another order'), produce(...records('eve soap'))),
     step(t('The new group continues at its committed offset.'), t('Read as the new group'), consume(audit, 'latest')),
-    step(
-      t('`try-billing` had a bug, and must process the orders from offset 1 again.'),
-      t('Rewind it to offset 1'),
-      rewind(billing, 1),
-    ),
-    step(t('Only its offset has changed, and so has its lag.'), t('Read again'), consume(billing)),
   ],
   result: ({ consumers: { [audit]: late, [billing]: rewound } }) =>
     outcome(
-      late.got.length === 1 && rewound.got.length === 3,
-      t('`try-audit` got {}. After the rewind, `try-billing` got {}.', valuesOf(late.got), valuesOf(rewound.got)),
+      late.got.length === 1 && rewound.got.length === 2,
+      t('`try-billing` got {} after the rewind. `try-audit` got {}.', valuesOf(rewound.got), valuesOf(late.got)),
     ),
 });
 
@@ -187,9 +178,11 @@ export const script = () => ({
   heading: t('Partitions and offsets'),
   title: t('Experiment: where does a record go?'),
   intro: t(
-    'In three rounds, you write orders to a real topic, and read them. You predict each result first. Each round deletes the topic of the one before.',
+    "You write orders to a real topic, and read them. Each of the three rounds deletes the previous round's topic.",
   ),
-  conclusion: t('Now try your own ideas below. Records from other programs, such as kcat, appear in the picture, too.'),
+  conclusion: t(
+    "Now try your own ideas below. Other programs' records appear, too. This page hashes keys like the Java client; kcat's default hash differs.",
+  ),
   rounds: onOneLog(keys(), groups(), starts()),
   playground: setUp({ partitions: 3 }),
   buttons: (typed) => [

@@ -50,7 +50,7 @@ const retention = () => ({
   stages: [
     step(
       t(
-        'A partition is stored in files called segments. New records go to the last one, the active segment. In this topic, a segment spans at most three hours.',
+        'A partition is stored in files called segments, each named after its first offset. New records go to the last one, the active segment. Here, a segment spans at most three hours.',
       ),
       t('Send the orders of the last eleven hours'),
       setUp(
@@ -68,7 +68,7 @@ const retention = () => ({
     outcome(
       gone.length === 3,
       t(
-        'the broker deleted the offsets {}. Orders that `try-billing` had not read: {}.',
+        'the broker deleted the offsets {}. `try-billing` had not read {} of these orders.',
         gone.join(', '),
         gone.length - 1,
       ),
@@ -80,7 +80,7 @@ const compaction = () => ({
   title: t('Compaction'),
   setup: 1,
   question: t(
-    'Compaction removes a record if a later one has the same key. The active segment begins at offset 5. You turn compaction on. Which of the four records with the key `ann` remain while that segment is active?',
+    'Compaction removes a record if a later one has the same key, but it looks only at closed segments. The active segment begins at offset 5. Which records with the key `ann` remain after the first compaction?',
   ),
   choices: [
     wrong(
@@ -111,7 +111,7 @@ const compaction = () => ({
     ),
     step(
       t(
-        'The setting is `cleanup.policy=compact`. By default, the log cleaner waits until half of a log is new. Here, it does not wait.',
+        "With `cleanup.policy=compact`, the broker's log cleaner compacts the topic. By default, it waits until half of a log is new. Here, it does not wait.",
       ),
       t('Turn compaction on'),
       configure(compact),
@@ -142,7 +142,7 @@ const tombstone = () => ({
   title: t('A tombstone'),
   setup: 1,
   question: t(
-    'Bob closes his account. You write a tombstone: a record with the key `bob`, and `null` as its value. What remains of Bob after the next compaction of that record?',
+    'Bob closes his account. You write a tombstone: a record with the key `bob` and no value (`null`). What remains of Bob after the next compaction of that record?',
   ),
   choices: [
     correct(

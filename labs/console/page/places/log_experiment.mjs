@@ -159,9 +159,11 @@ export default class LogExperimentPlace {
             ? []
             : { offset, sign: '△', words: t('the consumer of {} has position {}', group, offset) },
       );
-    /** @type {(topic: { name: string }) => unknown} */
-    const heading = ({ name }) =>
-      h('h3', null, t('Topic'), ' ', h('a', { href: path('t', name), translate: 'no' }, name));
+    /** @type {(topic: import('../model/log_cells.mjs').Log) => unknown} */
+    const heading = ({ name, config = {} }) => {
+      const settings = Object.entries(config).map((pair) => [' ', h('code', null, pair.join('='))]);
+      return h('h3', null, t('Topic'), ' ', h('a', { href: path('t', name), translate: 'no' }, name), settings);
+    };
     const received = Object.entries(consumers).map(([name, { got, isCrashed }]) =>
       h(
         'li',
@@ -197,7 +199,7 @@ export default class LogExperimentPlace {
         'p',
         null,
         command
-          ? [t('This does the same as "{}".', button), ' ', withCode(preparation)]
+          ? [t('If you prefer a terminal, this does the same as "{}".', button), ' ', withCode(preparation)]
           : t('"{}" sends no request.', button),
       ),
       command && copyable(command),
@@ -231,7 +233,7 @@ export default class LogExperimentPlace {
           'p',
           { key: 'switch', class: 'soft' },
           t(
-            'Apache Kafka checks retention every five minutes, and compaction every 15 seconds. While this page is open, it asks for both checks at once, for this topic alone. Only kraftlab has that switch.',
+            'Apache Kafka checks retention every five minutes, and compaction every 15 seconds. While this page is open, it asks the broker for both checks at once, for this topic alone. Only kraftlab allows that.',
           ),
         ),
       this.terminal(),
