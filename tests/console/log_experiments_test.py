@@ -18,6 +18,7 @@ from playwright.sync_api import expect
 from real_console import RealConsole
 
 from support import nodes
+from support.heartbeats import coordinator_of
 from support.nodes import ApacheKafka, Kraftlab
 from support.traffic import QUIET
 
@@ -89,6 +90,7 @@ def stored(node):
                 key, value = record.key().decode(), (record.value() or b"null").decode()
                 lines.append(f"{record.topic()} {record.partition()} {record.offset()} {key} {value}")
     for group in GROUPS if logs else ():
+        coordinator_of(node, group).close()
         with contextlib.closing(Consumer(settings | {"group.id": group})) as consumer:
             for commit in consumer.committed(logs, 60):
                 if commit.offset >= 0:
@@ -117,6 +119,8 @@ class Bench:
         self.page.evaluate("() => new Promise(requestAnimationFrame)")
         expect(self.page.locator("main .plain[aria-disabled=true]")).to_have_count(0)
         self.compare()
+        if "--reset-offsets" in command:  # it reads nothing, so what was read before still holds
+            expect(self.page.get_by_text("last got nothing")).to_have_count(0)
         if "console-consumer" in command and "console-producer" not in command:
             names = re.findall(r"(?:--group|--isolation-level) (\S+)", command) or [""]
             received = self.page.get_by_role("list", name="What the consumers got").get_by_role("listitem")

@@ -126,7 +126,7 @@ const transaction = () => ({
     correct(
       t('Only `bread`.'),
       t(
-        '`read_committed` stops at the last stable offset ◆, where the oldest open transaction begins. A restart of the producer, or a timeout, aborts that transaction. An aborted record stays in the log: `read_committed` skips it, and `read_uncommitted` does not.',
+        "While a transaction is open, `read_committed` stops where it begins, at the last stable offset. The producer's restart has now aborted it, as a timeout would. An aborted record stays in the log: `read_committed` skips it, and `read_uncommitted` does not.",
       ),
     ),
   ],

@@ -213,7 +213,7 @@ export function rewind(group, offset) {
   const { terminal, act } = commitTo(group, ({ log }) =>
     Object.fromEntries(log.partitions.map(({ index }) => [index, offset])),
   );
-  return { terminal, act: (scene) => act(scene).then(() => changed(scene, group, { positions: {}, got: [] })) };
+  return { terminal, act: (scene) => act(scene).then(() => changed(scene, group, { positions: {} })) };
 }
 
 /**

@@ -102,7 +102,9 @@ const groups = () => ({
       setUp({}, produce(...records('ann bread', 'bob tea', 'joe rice', 'ann jam'))),
     ),
     step(
-      t('A consumer reads for a group. Its position △, the next offset to read, is only in its memory.'),
+      t(
+        'A consumer reads for a group, which stands for one application. Its position △, the next offset to read, is only in its memory.',
+      ),
       t('Read three orders'),
       read(billing, 3),
     ),

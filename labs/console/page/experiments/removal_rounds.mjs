@@ -90,7 +90,7 @@ const compaction = () => ({
     correct(
       t('`Kyiv`, `Riga` and `Bern`.'),
       t(
-        "The log cleaner keeps each key's latest record in the closed segments, and leaves the active segment alone. So a consumer can still get several values of a key, and the last one counts. No record changes its offset: the log gets gaps.",
+        "The log cleaner keeps each key's latest record in the closed segments, and leaves the active segment alone. So a consumer can still get several values of a key, and the last one counts. The picture now shows the second compaction. No record changes its offset: the log gets gaps.",
       ),
     ),
     wrong(
