@@ -44,7 +44,8 @@ bool Log::was_cleaned_below(int64_t offset) const {
 // Compaction removes the batches with which epochs began. From then on, only the checkpoint has them.
 Result<> Log::secure_epochs() {
   TRY(epochs());
-  return epochs_unsynced_ || epochs_unwritten_ ? write_epochs(Durable::AtOnce) : Result<>{};
+  const bool is_unsynced = epochs_unsynced_ || syncing_.epochs;
+  return is_unsynced || epochs_unwritten_ ? write_epochs(Durable::AtOnce) : Result<>{};
 }
 
 }  // namespace kafka

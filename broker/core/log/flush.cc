@@ -30,8 +30,11 @@ Result<FlushJob> Log::prepare_flush() {
 
 Result<FlushJob> Log::prepare_flush(bool with_active_indexes) {
   TRY(fit_for_appending());
-  FlushJob job{
-      .log = self_, .end_offset = log_end_offset_, .truncations = truncations_, .syncs = {}};
+  FlushJob job{.log = self_,
+               .end_offset = log_end_offset_,
+               .truncations = truncations_,
+               .number = ++flushes_,
+               .syncs = {}};
   for (size_t i = 0; i < segments_.size(); ++i) {
     const bool active = i + 1 == segments_.size();
     const int64_t end = active ? log_end_offset_ : segments_[i + 1]->base_offset();
@@ -41,23 +44,26 @@ Result<FlushJob> Log::prepare_flush(bool with_active_indexes) {
     TRY(segments_[i]->prepare_syncs(!active || with_active_indexes, job.syncs));
   }
   TRY(write_missing_epochs());
-  if (std::exchange(epochs_unsynced_, false)) {
+  syncing_.epochs |= std::exchange(epochs_unsynced_, false);
+  syncing_.directory |= std::exchange(directory_unsynced_, false);
+  syncing_.parent |= std::exchange(parent_unsynced_, false);
+  if (syncing_.epochs) {
     auto file =
         files_.open(directory_ + "/" + std::string(epoch_checkpoint_name), OpenMode::Existing);
     auto sync = TRY(file ? (*file)->prepare_sync()
                          : Result<std::unique_ptr<PendingSync>>(std::unexpected(file.error())));
     job.syncs.push_back(std::move(sync));
   }
-  TRY(sync_names(directory_, directory_unsynced_, job));
-  const std::string parent = directory_.substr(0, directory_.rfind('/'));
-  TRY(sync_names(parent, parent_unsynced_, job));
+  if (syncing_.directory) {
+    TRY(sync_names(directory_, job));
+  }
+  if (syncing_.parent) {
+    TRY(sync_names(directory_.substr(0, directory_.rfind('/')), job));
+  }
   return job;
 }
 
-Result<> Log::sync_names(const std::string& directory, bool& unsynced, FlushJob& job) {
-  if (!std::exchange(unsynced, false)) {
-    return {};
-  }
+Result<> Log::sync_names(const std::string& directory, FlushJob& job) {
   auto sync = TRY(files_.prepare_directory_sync(directory));
   job.syncs.push_back(std::move(sync));
   return {};
@@ -69,6 +75,9 @@ Result<> Log::finish_flush(const FlushJob& job, const Result<>& outcome) {
     return outcome;
   }
   last_flush_ms_ = std::max(last_flush_ms_, job.begun_ms);
+  if (job.number == flushes_) {
+    syncing_ = {};
+  }
   if (job.truncations == truncations_) {
     recovery_point_ = std::max(recovery_point_, job.end_offset);
   }

@@ -131,6 +131,7 @@ struct FlushJob {
   int64_t end_offset = 0;
   int64_t begun_ms = 0;      // when, if it counts for flush.ms
   uint32_t truncations = 0;  // of the log before it: a job from before a truncation proves nothing
+  uint32_t number = 0;       // of its log's flushes
   std::vector<std::unique_ptr<PendingSync>> syncs;
   Result<> run();
 };
@@ -355,6 +356,7 @@ class Log {
   // transactions.cc
   Result<> note_aborted(const AbortedTransaction& aborted);
   Result<> rebuild_transaction_indexes(int64_t from, bool markers_follow);
+  Result<> sync_transaction_indexes(int64_t from, int64_t end);
 
   // append.cc
   Result<> fit_for_appending() const;
@@ -394,7 +396,7 @@ class Log {
   bool needs_close() const { return changed_ || recovery_point_ < log_end_offset_; }
   Result<> write_out();
   Result<FlushJob> prepare_flush(bool with_active_indexes);
-  Result<> sync_names(const std::string& directory, bool& unsynced, FlushJob& job);
+  Result<> sync_names(const std::string& directory, FlushJob& job);
 
   const std::shared_ptr<Log> self_{this, [](Log*) {}};  // owns nothing: it is for FlushJob::log
   Files& files_;
@@ -434,6 +436,13 @@ class Log {
   bool directory_unsynced_ = false;
   bool parent_unsynced_ = false;
   bool epochs_unsynced_ = false;
+  // What unfinished flushes have taken on. Such a flush may never run, so the next one repeats it.
+  struct {
+    bool directory = false;
+    bool parent = false;
+    bool epochs = false;
+  } syncing_;
+  uint32_t flushes_ = 0;
   bool epochs_unwritten_ = false;  // the checkpoint is not what epochs_ holds: a write failed
   int64_t checked_end_ = 0;        // the log end at the last check_tail()
 };

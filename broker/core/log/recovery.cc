@@ -178,6 +178,9 @@ Result<> Log::recover(const LogOptions& options, int64_t changed_from) {
   };
   TRY(recover_segments(from, options.recovery_point, learn));
   TRY(rebuild_transaction_indexes(std::min(from, log_end_offset_), has_markers));
+  if (has_markers && from < options.recovery_point) {  // no flush looks below that point
+    TRY(sync_transaction_indexes(from, options.recovery_point));
+  }
   epochs_->truncate_from_end(log_end_offset_);
   return epochs_->entries() == before.entries() ? Result<>{} : write_epochs();
 }

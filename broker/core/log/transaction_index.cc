@@ -5,7 +5,6 @@ namespace kafka {
 Result<> TransactionIndex::add(const AbortedTransaction& aborted) {
   TRY(load_once());
   append(aborted);
-  synced_ = false;
   return write_pending();
 }
 
@@ -34,8 +33,7 @@ Result<bool> TransactionIndex::collect(int64_t first, int64_t end,
 
 Result<std::unique_ptr<PendingSync>> TransactionIndex::prepare_needed_sync() {
   TRY(load_once());
-  return std::exchange(synced_, true) ? Result<std::unique_ptr<PendingSync>>(nullptr)
-                                      : prepare_sync();
+  return prepare_sync();
 }
 
 Result<> TransactionIndex::move_from(int64_t offset, TransactionIndex& next) {
@@ -51,7 +49,6 @@ Result<> TransactionIndex::move_from(int64_t offset, TransactionIndex& next) {
 
 Result<> TransactionIndex::recover_below(int64_t offset) {
   TRY(load_once());
-  synced_ = false;
   int64_t kept = 0;
   int64_t last_offset = 0;  // an entry of zeros is not above it
   for (bool in_order = true; in_order && kept < count();) {
@@ -70,7 +67,6 @@ Result<> TransactionIndex::recover_below(int64_t offset) {
 
 Result<> TransactionIndex::truncate_to_offset(int64_t offset) {
   TRY(load_once());
-  synced_ = false;
   const auto kept = TRY(partition_point(
       [&](const AbortedTransaction& aborted) { return aborted.last_offset < offset; }));
   return truncate(kept);

@@ -62,7 +62,7 @@ class TransactionIndex : public IndexFile<AbortedTransaction> {
   // True: no later segment has another one.
   Result<bool> collect(int64_t first, int64_t end, std::vector<AbortedTransaction>& found);
 
-  // An fsync if one is missing; nullptr: everything is durable.
+  // An fsync; nullptr if there is no file.
   Result<std::unique_ptr<PendingSync>> prepare_needed_sync();
 
   // Removes the transactions whose markers are at or above `offset`.
@@ -75,8 +75,6 @@ class TransactionIndex : public IndexFile<AbortedTransaction> {
 
  private:
   Result<> load_once() { return loaded() ? Result<>{} : load(); }
-
-  bool synced_ = false;
 };
 
 }  // namespace kafka

@@ -78,6 +78,19 @@ Result<> Log::rebuild_transaction_indexes(int64_t from, bool markers_follow) {
   return noted;
 }
 
+// Of the segments that have offsets in [from, end).
+Result<> Log::sync_transaction_indexes(int64_t from, int64_t end) {
+  FlushJob job;
+  for (size_t i = segment_of(from); i <= segment_of(end - 1); ++i) {
+    auto sync = TRY(segments_[i]->aborted_transactions().prepare_needed_sync());
+    if (sync) {
+      job.syncs.push_back(std::move(sync));
+    }
+  }
+  TRY(sync_names(directory_, job));
+  return job.run();
+}
+
 // ---- Verification ----
 
 Result<uint64_t> Log::begin_verification(int64_t producer_id,

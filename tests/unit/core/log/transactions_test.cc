@@ -371,6 +371,38 @@ class TransactionsModel : public TransactionsTest, public testing::WithParamInte
   int64_t high_watermark_ = 0;
 };
 
+// A broker that stops drops the flushes that still wait for its disk.
+TEST_P(TransactionsModel, ACleanStopSyncsWhatADroppedFlushHadTakenOn) {
+  SeededRandom random(GetParam());
+  create();
+  write(ann);
+  abort(ann);
+  const auto before = aborted();
+  value_of(log_->prepare_flush());
+  value_of(log_->close());
+  files_.power_loss(random);
+  kill_and_reopen();
+  EXPECT_EQ(log_->log_end_offset(), 2);
+  EXPECT_EQ(aborted(), before);
+}
+
+// No later flush looks below the recovery point.
+TEST_P(TransactionsModel, AnIndexThatIsRebuiltBelowTheRecoveryPointIsDurable) {
+  SeededRandom random(GetParam());
+  create();
+  write(ann);
+  abort(ann);
+  const auto before = aborted();
+  value_of(log_->close());
+  value_of(files_.remove(file(0, ".txnindex")));
+  options_.changed_from = 0;
+  kill_and_reopen();
+  options_.changed_from = INT64_MAX;
+  files_.power_loss(random);
+  kill_and_reopen();
+  EXPECT_EQ(aborted(), before);
+}
+
 TEST_P(TransactionsModel, LogAndBatchesAgree) {
   SeededRandom random(GetParam());
   config_->index_interval_bytes = 100;
