@@ -264,8 +264,13 @@ Result<Partition*> next_partition(Node& node, const Request& request,
     return fail(ErrorCode::InvalidRequiredAcks, fmt::format("acks is {}, not -1, 0 or 1", acks));
   }
   TRY(terms_of_next(production));
-  return partition_to_write(node, request, topic,
-                            topic.partition_data[production.partition_index].index);
+  Partition* partition = TRY(partition_to_write(
+      node, request, topic, topic.partition_data[production.partition_index].index));
+  if (partition->is_leader() &&
+      production.transaction->came_early(production.topic_index, production.partition_index)) {
+    return fail(ErrorCode::NotLeaderOrFollower, "");
+  }
+  return partition;
 }
 
 // Handles the next partition if that is quick enough for this turn. False: nothing was done.

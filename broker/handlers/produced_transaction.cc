@@ -148,29 +148,37 @@ void ProducedTransaction::ask(Node& node, std::function<void()> done) const {
       });
 }
 
-// A partition whose leadership came here meanwhile was not asked about.
 void ProducedTransaction::settle(Parts& parts, const std::vector<ErrorCode>& errors) {
   auto error = errors.begin();
   for (Part& part : parts.list) {
     if (part.verification != 0) {
       part.answer = *error++;
       part.error = error_for_producer(part.answer, parts.produce_version);
-    } else if (!part.led_here) {
-      part.error = ErrorCode::NotLeaderOrFollower;
     }
   }
 }
 
-Result<AppendTerms> ProducedTransaction::terms(size_t topic_index, size_t partition_index) const {
+const ProducedTransaction::Part* ProducedTransaction::find(size_t topic_index,
+                                                           size_t partition_index) const {
   if (!parts_) {
-    return AppendTerms{};
+    return nullptr;
   }
   const std::pair place(topic_index, partition_index);
   const auto place_of = [](const Part& part) {
     return std::pair(part.topic_index, part.partition_index);
   };
   const auto part = std::ranges::lower_bound(parts_->list, place, {}, place_of);
-  if (part == parts_->list.end() || place_of(*part) != place) {
+  return part == parts_->list.end() || place_of(*part) != place ? nullptr : &*part;
+}
+
+bool ProducedTransaction::came_early(size_t topic_index, size_t partition_index) const {
+  const Part* part = find(topic_index, partition_index);
+  return part != nullptr && !part->led_here;
+}
+
+Result<AppendTerms> ProducedTransaction::terms(size_t topic_index, size_t partition_index) const {
+  const Part* part = find(topic_index, partition_index);
+  if (part == nullptr) {
     return AppendTerms{};
   }
   if (part->error != ErrorCode::None) {

@@ -42,6 +42,8 @@ class ProducedTransaction {
 
   // How to append the batch at this place in the request; or why not, with the text for the client.
   Result<AppendTerms> terms(size_t topic_index, size_t partition_index) const;
+  // Whether that batch arrived before this broker led its partition. Nobody has then checked its transaction.
+  bool came_early(size_t topic_index, size_t partition_index) const;
 
  private:
   struct Part {
@@ -64,6 +66,7 @@ class ProducedTransaction {
   };
   static void look_at(Node& node, Parts& parts, Part& part, int32_t sequence);
   static void settle(Parts& parts, const std::vector<ErrorCode>& errors);
+  const Part* find(size_t topic_index, size_t partition_index) const;
 
   std::shared_ptr<Parts> parts_;  // null: there are none
 };

@@ -119,5 +119,34 @@ TEST_F(CurrentLeader, IsNamedToAProducerByABrokerWithoutAReplica) {
   }
 }
 
+// Nobody has asked the coordinator about these batches, and INVALID_TXN_STATE would end the producer.
+TEST_F(TwoBrokers, ATransactionalProduceThatBeganAtAFollowerCanBeRetried) {
+  ASSERT_TRUE(script().alter_configs(ConfigResourceType::Topic, topic_name,
+                                     {{"compression.type", "gzip"}}));  // on another thread
+  script().cluster.stop(1, 300'000);
+  ASSERT_TRUE(trial_.within(Script::patience_ms, [this] {
+    const auto* partition = trial_.node(3).image().partition(topic_name, 0);
+    return partition->leader == 2 && partition->isr.size() == 2;
+  }));
+  trial_.run_for(soon_ms);
+  const Bytes batch = trial_.batch_of(
+      {.fields = {
+           .transactional = true, .producer_id = 7, .producer_epoch = 0, .base_sequence = 0}});
+  ProduceRequest request = trial_.produce_request(batch);
+  request.transactional_id = "shop";
+  auto& batches = request.topic_data.at(0).partition_data;
+  batches.resize(2'000, batches.at(0));
+  Socket socket(script());
+  socket.send(request);
+  ASSERT_FALSE(socket.receive<ProduceResponse>());
+  script().cluster.stop(2, 60'000'000);
+  ASSERT_TRUE(trial_.within(soon_ms, [this] { return trial_.replica().is_leader(); }));
+  ASSERT_TRUE(socket.take_bytes().empty());
+  trial_.run_for(5'000);
+  const auto response = socket.receive<ProduceResponse>().value();
+  EXPECT_EQ(ErrorCode{response.responses.at(0).partition_responses.back().error_code},
+            ErrorCode::NotLeaderOrFollower);
+}
+
 }  // namespace
 }  // namespace kafka::sim::dynamic
