@@ -28,6 +28,12 @@ bool topics_have_healed(Cluster& cluster, std::string& why) {
       why = fmt::format("broker {} is fenced", id);
       return false;
     }
+    // The registration may still be that of an earlier process.
+    const Node* process = cluster.machine(id).node.get();
+    if (process == nullptr || process->broker_epoch() != broker->epoch) {
+      why = fmt::format("broker {} has not registered again", id);
+      return false;
+    }
     if (image.metadata_version() >= metadata_version::directories && broker->log_dirs.empty()) {
       why = fmt::format("broker {} has not registered its log directories", id);
       return false;
