@@ -75,6 +75,7 @@ void Checker::check_partition(SimMachine& machine, Partition& partition) {
   check_group_reads(machine, partition, seen);
   check_high_watermark(machine, partition, seen);
   seen.needed_in_sync = needed;
+  seen.isr = partition.isr().committed();
   if (may_be_compacted(partition)) {
     check_compacted(machine, partition, seen.compacted);
   }
@@ -233,7 +234,14 @@ void Checker::check_leader(SimMachine& machine, Partition& partition, Truth& tru
   if (partition.high_watermark() <= truth.end) {
     return;
   }
-  const auto in_sync = partition.isr().committed().size();
+  // This event may have removed members afterwards. They count if they had the records.
+  const auto had_them = [&](const FollowerState& follower) {
+    return std::ranges::count(seen.isr, follower.id) > 0 && !partition.isr().holds(follower.id) &&
+           follower.log_end_offset >= partition.high_watermark();
+  };
+  const size_t in_sync =
+      partition.isr().committed().size() +
+      static_cast<size_t>(std::ranges::count_if(partition.followers(), had_them));
   size_t needed = needed_in_sync(partition);
   if (seen.needed_in_sync > 0) {  // this event may have raised it afterwards
     needed = std::min(needed, seen.needed_in_sync);

@@ -128,6 +128,7 @@ class Checker {
     int64_t copy_end = no_offset;                // of its future replica, while it moves
     int64_t log_end = 0;
     size_t needed_in_sync = 0;
+    std::vector<int32_t> isr;
     bool waited_for_a_candidate = false;  // of the ISR, since the last append
     int32_t answering_epoch = -1;         // in which its group coordinator has answered
     SeenLog compacted;
