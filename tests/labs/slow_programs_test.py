@@ -106,15 +106,20 @@ def test_a_program_that_hangs_before_its_first_request_fails_long_before_the_tim
 
 def test_a_run_that_still_advances_at_the_time_limit_is_inconclusive(tmp_path, monkeypatch, limit):
     toml = shutil.copytree(ROOT / "labs", tmp_path / "course/labs", symlinks=True) / "01_first_message/lab.toml"
-    seconds = limit(3, generous=15)  # the program needs 18
+    seconds = limit(3, generous=15)  # a stall of the machine extends it, so the program must never end
     toml.write_text(re.sub(r"time_limit_s = \d+", f"time_limit_s = {seconds}", toml.read_text()))
     monkeypatch.setenv("KRAFTLAB_ROOT", str(tmp_path / "course"))
     run = tmp_path / "program/run"
     run.parent.mkdir()
     run.write_text("""#!/bin/sh
 kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --create --topic cities --partitions 1
-while read -r city; do echo "$city"; sleep 1.5; done < "$LAB_DATA/cities.txt" |
+while read -r city; do echo "$city"; sleep 0.5; done < "$LAB_DATA/cities.txt" |
   kafka-console-producer.sh --bootstrap-server "$BOOTSTRAP" --topic cities --sync
+exec lab-python -c 'import itertools, os, time, confluent_kafka as kafka
+consumer = kafka.Consumer({"bootstrap.servers": os.environ["BOOTSTRAP"], "group.id": "endless"})
+for offset in itertools.count():
+    consumer.commit(offsets=[kafka.TopicPartition("cities", 0, offset)], asynchronous=False)
+    time.sleep(0.2)'
 """)
     run.chmod(0o755)
     status, verdict = grade(tmp_path, "01", run.parent)
