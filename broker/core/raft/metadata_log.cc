@@ -163,6 +163,9 @@ Result<> MetadataLog::write_snapshot(const SnapshotId& id, const Bytes& content)
   const std::string file = path(snapshot_file_name(id));
   if (auto written = write_file_atomically(files_, file, text); !written) {
     TRY(remove_unusable_snapshots());  // the part that was written fills the disk
+    // If only the sync of its name failed, the file is there, and retention would never remove it.
+    const auto left = TRY(files_.status(file));
+    TRY(left.has_value() ? files_.remove(file) : Result<>{});
     return written;
   }
   if (auto done = files_.make_read_only(file); !done) {  // a snapshot is never changed

@@ -58,6 +58,14 @@ TEST_F(TwoSnapshots, ARemovalOfOldSegmentsThatIsInterruptedLosesNoLaterOne) {
   EXPECT_EQ(log_->end_offset(), 4);
 }
 
+TEST_F(TwoSnapshots, OneWhoseNameCannotBeSyncedLeavesNoFile) {
+  ASSERT_TRUE(log_->append_fetched(metadata_batch_at(3), 0));
+  const size_t files = files_.list("/data/log").value().size();
+  files_.fail_next(FileOperation::Sync, "/data/log", 1);  // the first one is that of its content
+  ASSERT_FALSE(log_->write_snapshot({4, 1}, Bytes(1000)));
+  EXPECT_EQ(files_.list("/data/log").value().size(), files);
+}
+
 // A crash inside install_snapshot() leaves the fetched snapshot beside the old log.
 TEST_F(TwoSnapshots, ALongerLogThatDivergedFromTheNewestOneIsDropped) {
   ASSERT_TRUE(log_->append_fetched(metadata_batch_at(3), 0));
