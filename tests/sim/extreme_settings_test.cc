@@ -58,11 +58,16 @@ constexpr std::string_view hindering[] = {
     "group.consumer.heartbeat.interval.ms=max", "group.consumer.session.timeout.ms=min",
     "group.share.heartbeat.interval.ms=max", "group.share.session.timeout.ms=min",
     "group.streams.heartbeat.interval.ms=max", "group.streams.session.timeout.ms=min",
-    // A broker is fenced as soon as it is unfenced.
-    "broker.session.timeout.ms=min",
     // A wait lasts for weeks.
-    "controller.quorum.append.linger.ms=max", "group.coordinator.append.linger.ms=max",
-    "group.initial.rebalance.delay.ms=max", "share.coordinator.append.linger.ms=max"};
+    "group.coordinator.append.linger.ms=max", "group.initial.rebalance.delay.ms=max",
+    "share.coordinator.append.linger.ms=max"};
+
+// With these values, the workload may succeed or fail. It must not lose anything.
+constexpr std::string_view sometimes_hindering[] = {
+    // A broker is fenced right after each heartbeat, so the order of events decides.
+    "broker.session.timeout.ms=min",
+    // One node waits for weeks, but two followers commit without their leader's sync.
+    "controller.quorum.append.linger.ms=max"};
 
 std::string smallest_or_largest(const ConfigDef& def, bool largest) {
   const ConfigRule& rule = def.rule;
@@ -172,10 +177,10 @@ void check_extreme(const Shape& shape, const Extreme& extreme, uint64_t usual_ev
     return;
   }
   const Findings findings = run(shape, extreme);
-  if (std::ranges::count(hindering, extreme.label()) == 0) {
+  const bool hinders = std::ranges::count(hindering, extreme.label()) > 0;
+  if (!hinders && std::ranges::count(sometimes_hindering, extreme.label()) == 0) {
     EXPECT_EQ(findings.failed_step, "");
-  } else if (shape.name == three_nodes.name && !extreme.name.contains("quorum.append.linger")) {
-    // That linger hinders one node only: two followers commit without their leader's sync.
+  } else if (hinders && shape.name == three_nodes.name) {
     EXPECT_NE(findings.failed_step, "") << "remove it from the list of values that hinder";
   }
   EXPECT_EQ(findings.lost, "");
