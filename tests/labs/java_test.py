@@ -14,7 +14,7 @@ from support.learner import environment_of
 
 LAB_JAVA = ROOT / "labs/runtime/bin/lab-java"
 STARTER = ROOT / "labs/02_first_program/app/java"
-LISTS = [ROOT / f"labs/runtime/java/{name}.txt" for name in ("jars", "streams")]
+LISTS = [ROOT / f"labs/runtime/java/{name}.txt" for name in ("jars", "spring", "streams")]
 JARS = [line.split()[1] for listed in LISTS for line in listed.read_text().splitlines()[1:]]
 
 
@@ -42,11 +42,13 @@ def ready_machine(tmp_path, compiled):
     return environment_of(tmp_path) | {"LAB_CACHE": compiled}
 
 
-def fill_mirror(folder):
-    for path in JARS:
-        jar = folder / path
-        jar.parent.mkdir(parents=True)
-        jar.symlink_to(nodes.libs() / jar.name)
+def fill_mirror(folder, ready_machine):
+    fetched = run(LAB_JAVA, "--classpath", variables=ready_machine)
+    assert fetched.returncode == 0, fetched.stderr
+    for path, jar in zip(JARS, fetched.stdout.strip().split(":"), strict=True):
+        if not (folder / path).exists():
+            (folder / path).parent.mkdir(parents=True, exist_ok=True)
+            (folder / path).symlink_to(jar)
 
 
 @pytest.mark.long
@@ -60,10 +62,10 @@ def test_all_starters_and_references_compile_without_a_warning(ready_machine, tm
 
 
 @pytest.mark.long
-def test_the_jars_come_from_mavens_mirror_once_if_maven_fails(new_machine, tmp_path):
+def test_the_jars_come_from_mavens_mirror_once_if_maven_fails(new_machine, ready_machine, tmp_path):
     (tmp_path / "mvn").symlink_to("/bin/false")
     new_machine["PATH"] = f"{tmp_path}:{os.environ['PATH']}"
-    fill_mirror(tmp_path / "mirror")
+    fill_mirror(tmp_path / "mirror", ready_machine)
     (tmp_path / ".m2").mkdir()
     (tmp_path / ".m2/settings.xml").write_text(f"""<settings><mirrors>
       <!-- <mirror><mirrorOf>*</mirrorOf><url>file:///in/a/comment</url></mirror> -->
@@ -82,13 +84,10 @@ def test_the_jars_come_from_mavens_mirror_once_if_maven_fails(new_machine, tmp_p
 
 
 @pytest.mark.long
-def test_maven_reads_its_own_settings(new_machine, tmp_path):
+def test_maven_reads_its_own_settings(new_machine, ready_machine, tmp_path):
     """The exact mirror wins over an earlier wildcard, and its URL comes from a variable."""
     mirror = shutil.copytree(nodes.libs().with_name("maven"), tmp_path / "mirror", copy_function=os.symlink)
-    for path in JARS:
-        if not (mirror / path).exists():
-            (mirror / path).parent.mkdir(parents=True, exist_ok=True)
-            (mirror / path).symlink_to(nodes.libs() / (mirror / path).name)
+    fill_mirror(mirror, ready_machine)
     (tmp_path / ".m2").mkdir()
     (
         tmp_path / ".m2/settings.xml"
