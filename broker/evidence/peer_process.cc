@@ -13,7 +13,6 @@
 #include <array>
 #include <atomic>
 #include <charconv>
-#include <climits>
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
@@ -141,11 +140,11 @@ std::string link_to(uint32_t socket) {
 }
 
 // Calls `is_last` with the target of each descriptor, until it returns true: then so does this.
-bool find_link(pid_t process, int& links, auto is_last) {
+bool find_link(pid_t process, auto is_last) {
   const std::string path = fmt::format("/proc/{}/fd", process);
   const Folder folder(opendir(path.c_str()));  // none: it ended, or is another user's
-  for (const dirent* entry = folder ? readdir(folder.get()) : nullptr;
-       entry != nullptr && links > 0; entry = readdir(folder.get()), --links) {
+  for (const dirent* entry = folder ? readdir(folder.get()) : nullptr; entry != nullptr;
+       entry = readdir(folder.get())) {
     std::array<char, 64> target;
     const ssize_t length =
         readlinkat(dirfd(folder.get()), entry->d_name, target.data(), target.size());
@@ -181,8 +180,8 @@ uint32_t socket_of_peer(const ConnectionEnds& ends) {
   return has_sock_diag ? 0 : inode_of_connection(ends);
 }
 
-bool owns_socket(pid_t process, uint32_t socket, int& links) {
-  return find_link(process, links,
+bool owns_socket(pid_t process, uint32_t socket) {
+  return find_link(process,
                    [wanted = link_to(socket)](std::string_view link) { return link == wanted; });
 }
 
@@ -194,22 +193,20 @@ std::vector<PeerProcess> processes_of_peers(std::span<const ConnectionEnds> conn
       wanted[link_to(socket)] = &found[i];
     }
   }
-  const auto search = [&](std::vector<pid_t> (*processes)(), int links) {
+  for (const auto processes : {launched_processes, newest_processes}) {
     for (const pid_t process : wanted.empty() ? std::vector<pid_t>() : processes()) {
-      const bool has_all = find_link(process, links, [&](std::string_view link) {
+      const bool has_all = find_link(process, [&](std::string_view link) {
         if (const auto owned = wanted.find(link); owned != wanted.end()) {
           *owned->second = {.id = process, .group = group_of(process)};
           wanted.erase(owned);
         }
         return wanted.empty();
       });
-      if (has_all || links == 0) {
+      if (has_all) {
         break;
       }
     }
-  };
-  search(launched_processes, INT_MAX);
-  search(newest_processes, links_max + static_cast<int>(wanted.size()));
+  }
   return found;
 }
 

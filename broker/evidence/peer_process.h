@@ -3,8 +3,8 @@
 //
 // The kernel names the socket at the other end (sock_diag), and /proc/PID/fd shows whose it is. This
 // finds no program of another computer, container or user. The programs of the grader or test that started
-// this node are searched completely. Of all others, the newest are looked at first, and only about
-// links_max file descriptors. That still takes milliseconds: io/peer_lookup.h.
+// this node are searched first, and then all others from the newest on. That takes milliseconds: io/peer_lookup.h.
+// The search has no limit, because a program that is found for only some connections looks like two.
 #pragma once
 
 #include <sys/types.h>
@@ -15,8 +15,6 @@
 #include <vector>
 
 namespace kafka::evidence {
-
-inline constexpr int links_max = 2000;
 
 struct ConnectionEnds {
   std::string peer_host;
@@ -34,8 +32,7 @@ struct PeerProcess {
 
 // The inode of the peer's socket; 0 if it is not on this computer.
 uint32_t socket_of_peer(const ConnectionEnds& ends);
-// `links` counts down with each descriptor that was looked at; at 0 the answer is no.
-bool owns_socket(pid_t process, uint32_t socket, int& links);
+bool owns_socket(pid_t process, uint32_t socket);
 
 // One for each connection, from one pass over the processes.
 std::vector<PeerProcess> processes_of_peers(std::span<const ConnectionEnds> connections);

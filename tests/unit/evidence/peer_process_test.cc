@@ -9,7 +9,6 @@
 
 #include "broker/evidence/process_order.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace kafka::evidence {
@@ -48,26 +47,38 @@ class PeerProcessTest : public testing::Test {
 TEST_F(PeerProcessTest, IsFoundByTheSocketThatItHas) {
   const uint32_t socket = socket_of_peer(ends_);
   ASSERT_NE(socket, 0u);
-  int links = links_max;
-  EXPECT_TRUE(owns_socket(getpid(), socket, links));
-  EXPECT_FALSE(owns_socket(getppid(), socket, links));
+  EXPECT_TRUE(owns_socket(getpid(), socket));
+  EXPECT_FALSE(owns_socket(getppid(), socket));
 }
 
-TEST_F(PeerProcessTest, OurOwnProgramIsFoundBehindAnyNumberOfDescriptors) {
+void open_many_descriptors(int original) {
   rlimit limit{};
   getrlimit(RLIMIT_NOFILE, &limit);
   limit.rlim_cur = limit.rlim_max;
   setrlimit(RLIMIT_NOFILE, &limit);
-  std::vector<int> others(links_max + 100);
-  std::ranges::generate(others, [this] { return dup(listener_); });
-  close(std::exchange(client_, dup(client_)));
-  EXPECT_EQ(processes_of_peers({&ends_, 1}).at(0).id, getpid());
-  std::ranges::for_each(others, close);
+  for (int i = 0; i < 3000; ++i) {
+    ASSERT_GE(dup(original), 0);
+  }
 }
 
-TEST_F(PeerProcessTest, IsUnknownWhereNoDescriptorMayBeLookedAt) {
-  int links = 0;
-  EXPECT_FALSE(owns_socket(getpid(), socket_of_peer(ends_), links));
+TEST_F(PeerProcessTest, OurOwnProgramIsFoundBehindAnyNumberOfDescriptors) {
+  const auto search = [this] {
+    open_many_descriptors(listener_);
+    close(std::exchange(client_, dup(client_)));
+    _exit(!HasFailure() && processes_of_peers({&ends_, 1}).at(0).id == getpid() ? 0 : 1);
+  };
+  EXPECT_EXIT(search(), testing::ExitedWithCode(0), "");
+}
+
+// As under ./lab up, the searching process has a session of its own, and so knows no programs.
+TEST_F(PeerProcessTest, AnOlderProgramIsFoundBehindAnyNumberOfDescriptors) {
+  const auto search = [this] {
+    setsid();
+    close(client_);
+    open_many_descriptors(listener_);
+    _exit(!HasFailure() && processes_of_peers({&ends_, 1}).at(0).id == getppid() ? 0 : 1);
+  };
+  EXPECT_EXIT(search(), testing::ExitedWithCode(0), "");
 }
 
 TEST_F(PeerProcessTest, IsUnknownOnAnotherComputer) {

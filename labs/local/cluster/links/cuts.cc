@@ -1,6 +1,5 @@
 #include <fmt/core.h>
 
-#include <climits>
 #include <string>
 
 #include "broker/evidence/peer_process.h"
@@ -44,8 +43,7 @@ std::string Cuts::to_string() const {
 int owner_of_connection(uint16_t from, uint16_t to, const std::map<int, pid_t>& processes) {
   const uint32_t inode = kafka::evidence::socket_of_peer({"127.0.0.1", from, "127.0.0.1", to});
   for (const auto& [node, process] : processes) {
-    int links = INT_MAX;
-    if (inode != 0 && kafka::evidence::owns_socket(process, inode, links)) {
+    if (inode != 0 && kafka::evidence::owns_socket(process, inode)) {
       return node;
     }
   }
