@@ -56,6 +56,7 @@ def read(library: str, bootstrap: str, name: str, topic: str, count: int) -> Non
         with contextlib.closing(clients.make("Consumer", group_id=name, fetch_wait_max_ms=20, **settings)) as consumer:
             consumer.assign([confluent_kafka.TopicPartition(topic, 0, 0)])
             clients.read(consumer, count)
+            consumer.committed(consumer.assignment(), 90)  # otherwise, it may close before it has named its group
     else:
         with contextlib.closing(clients.make("Consumer", fetch_max_wait_ms=20, **settings)) as consumer:
             consumer.assign([kafka.TopicPartition(topic, 0)])
