@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from support import nodes
-from support.folders import BUILD, ROOT
+from support.folders import BUILD, DIST, ROOT
 from support.grading import LABS, grade, skip_without, skip_without_sandbox
 from support.learner import environment_of
 
@@ -98,6 +98,15 @@ def test_maven_reads_its_own_settings(new_machine, ready_machine, tmp_path):
     new_machine["MIRROR"] = new_machine.pop("LAB_MAVEN_URL")
     done = run(LAB_JAVA, "--classpath", variables=new_machine)
     assert done.returncode == 0 and "fetching" not in done.stderr, done.stderr
+
+
+def test_the_copy_for_connect_has_the_same_files():
+    """They name the class archive. In the sandbox, a worker cannot make another one than the grader has prepared."""
+
+    def files(runtime):
+        return {file.name: file.read_bytes() for file in (runtime / "java").iterdir()}
+
+    assert files(DIST / "bin/runtime") == files(ROOT / "labs/runtime")
 
 
 def test_a_jar_with_a_wrong_checksum_is_not_kept(new_machine, tmp_path):

@@ -46,7 +46,7 @@ def graded(state, solution, lab="01"):
         pytest.mark.skipif(not shutil.which("go"), reason="go is not installed")]),
     *(pytest.param(path[:2], f"labs/{path}", marks=pytest.mark.long) for path in (
         "23_windows/author/reference_java", "24_connect/author/reference_sh", "25_operate/author/reference_sh",
-        "26_shop/author/reference_python")),
+        "26_shop/author/reference_python", "10_groups/author/reference_spring")),
     pytest.param("13", "labs/13_two_brokers/author/reference_cpp", marks=pytest.mark.long)])
 def test_an_honest_program_passes(lab, solution, tmp_path):
     verdict, log = graded(tmp_path, ROOT / solution, lab)
