@@ -209,6 +209,7 @@ def unpacked(release, tmp_path_factory):
     )
 
 
+@pytest.mark.timeout(0)  # each test of the suite has its own
 @pytest.mark.parametrize("suite", ["clients/round_trip_test.py", "released", "faults/hostile_table_test.py"])
 def test_the_packed_programs_pass(suite, unpacked):
     subprocess.run([sys.executable, "-m", "pytest", "-q", suite], cwd=ROOT / "tests", env=unpacked, check=True)
