@@ -101,7 +101,7 @@ def test_maven_reads_its_own_settings(new_machine, ready_machine, tmp_path):
 
 
 def test_the_copy_for_connect_has_the_same_files():
-    """They name the class archive. In the sandbox, a worker cannot make another one than the grader has prepared."""
+    """The class archive's name depends on these files, and a worker in the sandbox cannot make a second archive."""
 
     def files(runtime):
         return {file.name: file.read_bytes() for file in (runtime / "java").iterdir()}
