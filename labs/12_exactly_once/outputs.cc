@@ -117,6 +117,7 @@ void diagnose_missing(const Model& model, const Stage& stage, Finding& finding) 
     return;
   }
   const Message group = group_advice(model);
+  finding.is_diagnosed = !shared_group_advice(model).empty();  // a fenced worker crashes
   finding.advice =
       !group.empty() ? group
       : !model.sent(stage.sink).empty() && model.output(stage.sink).empty()
