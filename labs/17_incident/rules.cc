@@ -184,11 +184,8 @@ void diagnose_wrong_bill(const Model& model, const Record& wrong, Finding& findi
   for (const Record& bill : model.output("bills")) {
     const std::string text = bill.value.value_or("");
     auto& uses = waiting[text.substr(0, text.find(':'))];
-    for (; !uses.empty() && uses.front().is_broken(); uses.pop_front()) {
-      if (bill.offset == wrong.offset && text == uses.front().bill()) {
-        finding.advice = msg("a record without a number gets no bill: write it only to rejected");
-        return;
-      }
+    while (!uses.empty() && uses.front().is_broken() && text != uses.front().bill()) {
+      uses.pop_front();
     }
     if (uses.empty()) {
       return;
@@ -198,6 +195,10 @@ void diagnose_wrong_bill(const Model& model, const Record& wrong, Finding& findi
     sum_of_all += use.megabytes;
     if (bill.offset < wrong.offset) {
       continue;
+    }
+    if (use.is_broken()) {
+      finding.advice = msg("a record without a number gets no bill: write it only to rejected");
+      return;
     }
     finding.saw = msg("{}; the customer's next bill is {}", finding.saw, shown(use.bill()));
     if (text == use.bill_of(0)) {
