@@ -21,7 +21,7 @@ RUN_SECONDS = 350  # a little more than the longest time limit of a lab
 NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
 STATUS = {"pass": 0, "fail": 1}
 # CI grades these programs on these seeds, too.
-FOUND_A_BUG = {"17-mistake_bill_for_rejected": [663817]}
+FOUND_A_BUG = {"17-mistake_bill_for_rejected": [663817], "27-wrong_checks_the_last_future": [235833]}
 # Besides a reference of each lab. A wrong program is only here if load cannot change the rule that it fails.
 ALSO_IN_CI = {
     *(f"02-reference_{client}" for client in ("cpp", "aiokafka", "kafka_python", "go", "java")),
