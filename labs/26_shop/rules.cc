@@ -13,6 +13,14 @@
 namespace kraftlab::shop {
 namespace {
 
+// No restore can explain that.
+bool repeats_its_own_write(const Books& books, const Record& outcome) {
+  return std::ranges::any_of(books.outcomes, [&](const Record& one) {
+    return one.key == outcome.key && one.incarnation == outcome.incarnation &&
+           one.frame < outcome.frame;
+  });
+}
+
 Finding judge_stage(const Model& model, int stage) {
   const Message expected = msg("the shop's books are right in stage {}", stage);
   const Books books = books_of(model);
@@ -26,7 +34,8 @@ Finding judge_stage(const Model& model, int stage) {
         {stage > 1 ? passed : Message(), msg("stage {} of {} fails", stage, stage_count)}, "; ");
     const std::vector<uint64_t> frames = judged_frames_of(violation->finding);
     for (const Record& outcome : books.outcomes) {
-      if (violation->finding.final && !frames.empty() && outcome.frame == frames.front()) {
+      if (violation->finding.final && !frames.empty() && outcome.frame == frames.front() &&
+          !repeats_its_own_write(books, outcome)) {
         diagnose_slow_restore(model, outcome, violation->finding);
       }
     }
