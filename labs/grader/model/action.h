@@ -165,6 +165,11 @@ struct AddFault {  // in the words of broker/evidence/fault_injector.h
   static constexpr Traits traits{.is_announced = false};
   std::string fault;
 };
+struct AddFaultAtRestart {  // after the kill, so that the old program cannot set it off
+  static constexpr const char* format = "at the next restart, add {}";
+  static constexpr Traits traits{.is_announced = false};
+  std::string fault;
+};
 struct RemoveFault {
   static constexpr const char* format = "remove {}";
   static constexpr Traits traits{.is_announced = false};
@@ -279,8 +284,8 @@ using Any =
                  KeepGroupsOn, ChangePassword, Intrude, Setting, Answer, Table, SettingsRefused,
                  ComposeRefused, BrokerRefused, ComposeRemark, Listens, Publishes, HiddenToolCalled,
                  Missing, NoSandbox, LookupFailed, Dialled, DeleteRecords, StopNode, ServeOrder,
-                 SurveyReplicas, AddFault, RemoveFault, FileLine, Replicas, RestartSilent,
-                 RestartProgram, ReplaceProgram, DeliverCommit, BeginProbe, Note>;
+                 SurveyReplicas, AddFault, AddFaultAtRestart, RemoveFault, FileLine, Replicas,
+                 RestartSilent, RestartProgram, ReplaceProgram, DeliverCommit, BeginProbe, Note>;
 
 }  // namespace action
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <thread>
+#include <utility>
 
 #include "labs/grader/model/program_names.h"
 #include "labs/grader/run/run_kit.h"
@@ -55,6 +56,9 @@ Result<> Supervisor::restart(size_t member) {
   const auto act = static_cast<size_t>(programs_.members()[member].start.act);
   for (const auto& fixture : plan_.fixtures) {
     TRY(fixture->before_restart(act));
+  }
+  for (const Action& due : std::exchange(due_at_restart_, {})) {
+    TRY(plan_.carry_out(due));
   }
   return programs_.start(act);
 }
@@ -125,6 +129,10 @@ Result<> Supervisor::carry_out(const Action& due) {
   }
   if (const auto* start = std::get_if<StartProgram>(&due)) {
     return programs_.start(static_cast<size_t>(start->program - 1));
+  }
+  if (const auto* later = std::get_if<AddFaultAtRestart>(&due)) {
+    due_at_restart_.emplace_back(AddFault{later->fault});
+    return {};
   }
   if (is_one_of<Note, BeginProbe>(due)) {
     return add_deed(plan_.program.evidence.parent_path(), due);

@@ -49,6 +49,7 @@ class Supervisor {
   int restarts_left_ = 0;
   std::set<size_t> rejected_;  // members
   std::set<size_t> restarted_;
+  std::vector<Action> due_at_restart_;
 };
 
 }  // namespace kraftlab

@@ -49,8 +49,8 @@ Action slow_restore(const RestoredTopic& topic, int64_t timeout_ms) {
   constexpr int64_t measured_excess_ms = 500;
   constexpr int64_t delay_ms_max = 10'500;  // below the labs' idle limits
   const int64_t delay_ms = std::max(timeout_ms + excess_ms, topic.timeout_ms + measured_excess_ms);
-  return action::AddFault{fmt::format("delay Fetch of {} at offset 0 after {} ms", topic.name,
-                                      std::min(delay_ms, delay_ms_max))};
+  return action::AddFaultAtRestart{fmt::format("delay Fetch of {} at offset 0 after {} ms",
+                                               topic.name, std::min(delay_ms, delay_ms_max))};
 }
 
 std::vector<Action> slow_restores(const Model& model, const std::set<std::string>& inputs,

@@ -25,7 +25,8 @@ struct RestoredTopic {
 std::vector<RestoredTopic> restored_topics(const Model& model, const std::set<std::string>& inputs,
                                            uint64_t before_frame);
 
-// Delays the next fetch of the topic until a poll with its timeout, or with `timeout_ms`, is over.
+// Delays the next start's first fetch of the topic until a poll with its timeout, or with
+// `timeout_ms`, is over.
 Action slow_restore(const RestoredTopic& topic, int64_t timeout_ms);
 
 // For the next start: one such delay for each restored topic, by its own timeout alone.

@@ -40,5 +40,27 @@ TEST_F(RunFixtures, ALabWithADatabaseAndAnErrorProbeKeepsBoth) {
   }
 }
 
+TEST_F(RunFixtures, AFaultForTheNextStartIsAddedWhileNoProgramRuns) {
+  const RunData data;
+  CrewPlan crew{.program = {.solution = folder_, .evidence = write("evidence", "")}};
+  std::filesystem::permissions(write("run", "#!/bin/sh\nexec sleep 600\n"),
+                               std::filesystem::perms::owner_all);
+  Programs programs(crew.program, data);
+  std::vector<std::string> added;
+  crew.carry_out = [&](const Action& due) -> Result<> {
+    EXPECT_TRUE(std::ranges::all_of(programs.members(), &Programs::Member::ended));
+    added.push_back(to_text(due));
+    return {};
+  };
+  Supervisor supervisor(crew, programs, false);
+  ASSERT_TRUE(programs.start(0));
+  ASSERT_TRUE(supervisor.carry_out(action::AddFaultAtRestart{"delay Fetch at request 1"}));
+  for (const char* why : {"the first crash", "the second crash"}) {
+    ASSERT_TRUE(supervisor.carry_out(action::CrashProgram{1, why}));
+    EXPECT_EQ(added, std::vector<std::string>{"add delay Fetch at request 1"}) << why;
+  }
+  EXPECT_TRUE(programs.kill(2));
+}
+
 }  // namespace
 }  // namespace kraftlab
