@@ -64,7 +64,7 @@ void FaultInjector::strike(const Fault& fault) {
       break;
     case FaultKind::ChangedFiles:
       cluster_.machine(fault.node).files_are_changed = true;
-      fault.draw % 2 == 0 ? cluster_.stop(fault.node, fault.for_us) : kill(fault);
+      fault.draw % 2 == 0 ? shut_down(fault) : kill(fault);
       break;
     case FaultKind::SetWallClock:
       set_wall_clock(fault);
@@ -153,7 +153,7 @@ void FaultInjector::stop(const Fault& fault, bool is_calm) {
       }
     });
   }
-  cluster_.stop(fault.node, fault.for_us);
+  shut_down(fault);
 }
 
 void FaultInjector::cut(const Fault& fault, bool both_ways) {
@@ -318,13 +318,28 @@ bool FaultInjector::somebody_is_hurt() {
   return false;
 }
 
+bool FaultInjector::may_be_the_last(int32_t id) {
+  return (somebody_is_hurt() || (power_was_lost_ && is_the_only_copy(id))) &&
+         cluster_.machine(id).is_broker;
+}
+
 void FaultInjector::kill(const Fault& fault) {
-  const bool may_be_the_last =
-      somebody_is_hurt() || (power_was_lost_ && is_the_only_copy(fault.node));
-  if (may_be_the_last && cluster_.machine(fault.node).is_broker) {
+  if (may_be_the_last(fault.node)) {
     cluster_.pause(fault.node, fault.for_us);
   } else {
     cluster_.kill(fault.node, fault.for_us);
+  }
+}
+
+// A broker that stops while it registers may never learn its new epoch. Its marker of a clean stop
+// then has the old one, and the controller takes the stop for a crash.
+void FaultInjector::shut_down(const Fault& fault) {
+  const SimMachine& machine = cluster_.machine(fault.node);
+  const bool is_starting = machine.node && !machine.node->is_serving() && !machine.is_stopping;
+  if (is_starting && may_be_the_last(fault.node)) {
+    cluster_.pause(fault.node, fault.for_us);
+  } else {
+    cluster_.stop(fault.node, fault.for_us);
   }
 }
 

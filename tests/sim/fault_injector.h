@@ -38,6 +38,7 @@ class FaultInjector {
   static constexpr int64_t recovery_us = 5'000'000;  // until a fault that is over has no effect
 
   void kill(const Fault& fault);
+  void shut_down(const Fault& fault);
   void stop(const Fault& fault, bool is_calm);
   void change_voter(const Fault& fault);
   void change_min_insync(const Fault& fault);
@@ -54,6 +55,7 @@ class FaultInjector {
   void set_wall_clock(const Fault& fault);
   void change_files_of(SimMachine& machine);
   bool may_lose_power(int32_t id);
+  bool may_be_the_last(int32_t id);
   bool somebody_is_hurt();
   Node* who_knows();
   bool is_the_only_copy(int32_t id);

@@ -76,7 +76,7 @@ void FaultInjector::set_min_insync(const ConfigResource& resource, int32_t repli
 // Half of the brokers have just died, and are still in their ISRs.
 void FaultInjector::remove_broker(const Fault& fault) {
   const bool dies = fault.draw % 2 == 0;
-  dies ? kill(fault) : cluster_.stop(fault.node, fault.for_us);
+  dies ? kill(fault) : shut_down(fault);
   world_.at(world_.now_us() + (dies ? 0 : fault.for_us / 2), nobody, [this, id = fault.node] {
     Node* active = who_knows();
     if (active == nullptr) {

@@ -70,6 +70,11 @@ TEST(SimulationSearch, NoRuleIsBrokenWhileReplicasMoveAllTheTime) {
   }
 }
 
+TEST(Simulation, TheLastWholeReplicaIsNotStoppedWhileItRegisters) {
+  const Outcome outcome = run_seed({.seed = 1799079445960, .shape = {}, .without = {}});
+  EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
+}
+
 TEST(Simulation, TheSameSeedIsTheSameRun) {
   const Outcome first = run_short_seed(7, false);
   const Outcome second = run_short_seed(7, false);
