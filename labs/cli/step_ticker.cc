@@ -5,6 +5,7 @@
 #include "labs/cli/command_kit.h"
 #include "labs/cli/grade_progress.h"
 #include "labs/grader/verdict/live_steps.h"
+#include "labs/local/os/installation.h"
 
 namespace kraftlab {
 
