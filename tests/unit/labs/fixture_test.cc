@@ -1,4 +1,6 @@
 // A run keeps all of its fixtures, and calls each of them.
+#include <algorithm>
+
 #include "labs/16_postgres/database.h"
 #include "labs/grader/run/run.h"
 #include "labs/grader/run/session_expiry.h"
