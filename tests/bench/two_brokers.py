@@ -202,8 +202,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", action="append", choices=[*KINDS, "growth"], help="repeatable; the default is all")
     chosen = parser.parse_args().only or [*KINDS, "growth"]
-    if "kafka" in chosen and nodes.libs() is None:
-        parser.error("set KRAFTLAB_KAFKA_LIBS to the folder of Apache Kafka's jars, or add --only ours")
+    if nodes.libs() is None:  # the jars also have the schemas of the requests
+        parser.error("set KRAFTLAB_KAFKA_LIBS to the folder of Apache Kafka's jars")
     if "optimized" in chosen and not nodes.Optimized.tree().exists():
         parser.error("build the optimized broker with ./lab bench --smoke, or add --only ours")
     os.environ["KRAFTLAB_LOG_FILE"] = ""
