@@ -1,6 +1,6 @@
 #include "broker/client/channel.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <mutex>

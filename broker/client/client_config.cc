@@ -1,6 +1,6 @@
 #include "broker/client/client_config.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/base/check.h"
 #include "broker/client/common/text.h"

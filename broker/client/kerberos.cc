@@ -1,6 +1,6 @@
 #include "broker/client/kerberos.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gssapi/gssapi.h>
 
 #include <cstdlib>

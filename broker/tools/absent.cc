@@ -1,5 +1,5 @@
 // Scripts of Apache Kafka that are not tools here: what went with ZooKeeper, and what is not built.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 //   kafka-topics --list ...                 the same, when a link has the tool's name
 //
 // One program because they share most of their code and because it starts in milliseconds.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <csignal>

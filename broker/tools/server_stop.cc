@@ -5,7 +5,7 @@
 // only those whose program is the kafka-server beside this one.
 //
 // zookeeper-server-stop.sh stops the servers that were started with --zookeeper, and only those.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/types.h>
 #include <unistd.h>
 

@@ -1,6 +1,6 @@
 // kafka-storage.sh: prepares a node's directories and looks at them. What is written, and the
 // rules about it, stand in broker/core/controller/format.h.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdio>
 #include <random>

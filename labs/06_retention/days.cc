@@ -1,6 +1,6 @@
 #include "labs/06_retention/days.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstddef>

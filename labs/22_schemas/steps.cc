@@ -1,5 +1,6 @@
 // Lab 22, the checks of its steps: each property of the level, and the defaults of the new fields.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <re2/re2.h>
 
 #include <array>

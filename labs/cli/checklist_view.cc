@@ -1,5 +1,6 @@
 // The checklist in the terminal and on the page. Both show the checks of the latest grade.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <re2/re2.h>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // ParsedSchema: what the registry and the console need of a schema, whatever its format. Pure.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <expected>
 #include <memory>

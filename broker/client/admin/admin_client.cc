@@ -1,6 +1,6 @@
 #include "broker/client/admin/admin_client.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

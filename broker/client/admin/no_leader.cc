@@ -1,5 +1,5 @@
 // What a tool says when the controllers have no leader.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/client/admin/admin_client.h"
 

@@ -1,6 +1,6 @@
 #include "broker/client/common/addresses.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/client/common/java_pattern.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/client/common/console.h"
 #include "protocol/result.h"

@@ -1,5 +1,5 @@
 // Translates Java's regular expressions into those of Boost.Regex, which matches bytes.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <bit>
 #include <boost/regex.hpp>

@@ -1,6 +1,6 @@
 #include "broker/client/common/replica_assignment.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/client/common/time_text.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <re2/re2.h>
 
 #include <array>

@@ -1,6 +1,6 @@
 #include "broker/client/consumer/consumer_config.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/client/consumer/fetched_records.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <map>
 #include <set>

@@ -1,6 +1,6 @@
 #include "broker/client/consumer/group_worker.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/client/producer/producer.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>

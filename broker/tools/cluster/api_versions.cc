@@ -1,5 +1,5 @@
 // kafka-broker-api-versions.sh: which requests each broker takes, in which versions.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdio>

@@ -1,5 +1,5 @@
 // kafka-cluster.sh: the id of a cluster, and where its nodes listen.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/client/common/console.h"
 #include "broker/client/common/text.h"

@@ -3,7 +3,7 @@
 //   {"partitions": [{"topic": "orders", "partition": 0, "offset": 42}], "version": 1}
 //
 // Offset -1 stands for the end: everything that is there.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <map>
 

@@ -1,6 +1,6 @@
 // kafka-features.sh: which features the cluster has agreed to use, at which levels; and changes of
 // them. What a release stands for, and which features need others, is answered without a cluster.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // kafka-get-offsets.sh: offsets of partitions by time, one "topic:partition:offset" a line.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 // no replica that is in sync is left.
 //
 //   {"partitions": [{"topic": "orders", "partition": 0}]}
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

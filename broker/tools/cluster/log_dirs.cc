@@ -1,5 +1,5 @@
 // kafka-log-dirs.sh --describe: what the log directories contain of the brokers, as JSON.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // kafka-metadata-quorum.sh: who leads the metadata quorum, who votes, and how far each is; and a
 // change of the voters (quorum_voters.h).
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

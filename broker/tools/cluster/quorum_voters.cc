@@ -1,6 +1,6 @@
 #include "broker/tools/cluster/quorum_voters.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

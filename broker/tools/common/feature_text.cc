@@ -1,6 +1,6 @@
 #include "broker/tools/common/feature_text.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace kafka {
 

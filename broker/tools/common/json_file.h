@@ -1,7 +1,7 @@
 // A file of JSON that a tool is given.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 #include <string>

@@ -1,6 +1,6 @@
 #include "broker/tools/common/table.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // kafka-configs.sh: settings of topics, brokers, their loggers, groups and client metrics. Quotas (of
 // clients, users, addresses) are another interface of the broker: quotas.h. SCRAM credentials of users
 // are a third one: scram_users.h.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "broker/tools/configs/scram_users.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <string>

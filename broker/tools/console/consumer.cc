@@ -5,7 +5,7 @@
 // gets an offset for every partition that was assigned here.
 #include "broker/client/consumer/consumer.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <csignal>
 #include <cstdio>

@@ -1,6 +1,6 @@
 #include "broker/tools/console/deserializers.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <bit>

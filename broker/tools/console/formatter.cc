@@ -1,6 +1,6 @@
 #include "broker/tools/console/formatter.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 

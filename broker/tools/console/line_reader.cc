@@ -1,6 +1,6 @@
 #include "broker/tools/console/line_reader.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/client/common/text.h"
 

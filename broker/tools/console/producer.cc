@@ -6,7 +6,7 @@
 // 128 and its number.
 #include "broker/client/producer/producer.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <cstdio>

@@ -1,6 +1,6 @@
 #include "broker/tools/console/producer_options.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <utility>

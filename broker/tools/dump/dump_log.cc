@@ -1,5 +1,5 @@
 // kafka-dump-log.sh: prints what stands in the files of a log directory.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdio>
 #include <filesystem>

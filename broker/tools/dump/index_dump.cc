@@ -1,5 +1,5 @@
 // The files beside a segment: offset index, time index, aborted transactions, producer states.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <optional>

@@ -1,5 +1,5 @@
 // .log and .checkpoint files: batches, and the records in them.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

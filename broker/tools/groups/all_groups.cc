@@ -2,7 +2,7 @@
 //
 // As in Apache Kafka 4.3, every column is as wide as the longest entry. There the groups come in the order
 // of a hash map; here they are sorted.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/tools/groups/group_admin.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

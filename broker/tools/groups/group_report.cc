@@ -1,6 +1,6 @@
 #include "broker/tools/groups/group_report.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 // As in Apache Kafka 4.3: a failure of the command is a line "Error: ..." on stdout and exit code
 // 0; only a command line that makes no sense gives 1. Where Kafka prints partitions in the order of
 // a hash map, they come sorted here.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 //
 // As in Apache Kafka 4.3: a command that fails exits with 1, but a group that cannot be deleted or reset is
 // only a line "Error: ..." on stdout. Rows come sorted here.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 //   internal topics       are deleted: changelogs and repartition topics, by their names
 //
 // The state on the application's own disks is not touched: KafkaStreams.cleanUp() deletes that.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

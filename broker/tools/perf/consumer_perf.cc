@@ -1,6 +1,6 @@
 // kafka-consumer-perf-test.sh: how many records a second a group's member reads, with and without
 // the time that it needed to join.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <random>

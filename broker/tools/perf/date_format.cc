@@ -1,6 +1,6 @@
 #include "broker/tools/perf/date_format.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <ctime>

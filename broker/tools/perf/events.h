@@ -1,7 +1,7 @@
 // The verifiable tools report what happens to them in lines of JSON, for Kafka's system tests.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdio>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #include "broker/tools/perf/latency_stats.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

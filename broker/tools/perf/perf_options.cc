@@ -1,6 +1,6 @@
 #include "broker/tools/perf/perf_options.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <charconv>
 

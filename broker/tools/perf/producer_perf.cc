@@ -1,6 +1,6 @@
 // kafka-producer-perf-test.sh: how many records a second a cluster takes, and how long each of them
 // waits for its acknowledgment.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>

@@ -1,6 +1,6 @@
 // kafka-verifiable-consumer.sh: reads a topic as a member of a group, and reports in JSON what it
 // is assigned, reads and commits.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "broker/client/common/console.h"
 #include "broker/client/common/stop_signal.h"

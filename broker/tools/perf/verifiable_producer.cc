@@ -1,5 +1,5 @@
 // kafka-verifiable-producer.sh: sends 0, 1, 2 … and reports in JSON what became of each of them.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <optional>
 

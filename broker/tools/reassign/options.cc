@@ -1,6 +1,6 @@
 #include "broker/tools/reassign/options.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -5,7 +5,7 @@
 //   --verify    says how far it is, and takes the limits away when it is done
 //   --cancel    ends it where it is
 //   --list      all that are under way
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

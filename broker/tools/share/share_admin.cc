@@ -1,6 +1,6 @@
 #include "broker/tools/share/share_admin.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 // As in Apache Kafka 4.3: an error of the cluster and --timeout-ms end it with exit code 0, a wrong
 // property and a record that cannot be printed with 1. It acknowledges a record only after the record
 // has left stdout's buffer.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <csignal>
 

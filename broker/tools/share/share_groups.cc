@@ -3,7 +3,7 @@
 // As in Apache Kafka 4.3: a failure of the command is a line "Error: ..." on stdout and exit code 0.
 // A wrong command line gives 1, and so does a reset of a group that has members. Where Apache Kafka
 // prints in the order of a hash map, the lines are sorted here.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

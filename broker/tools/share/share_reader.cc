@@ -1,6 +1,6 @@
 #include "broker/tools/share/share_reader.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <poll.h>
 

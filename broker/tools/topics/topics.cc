@@ -3,7 +3,7 @@
 // Output and exit codes are those of Apache Kafka 4.3: results and "Error while executing topic
 // command : ..." on stdout, complaints about the command line on stderr, 1 on any failure. Where
 // Kafka prints topics in the order of a hash map, they come sorted here.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "broker/tools/transactions/transaction_admin.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <tuple>

@@ -1,6 +1,6 @@
 // kafka-transactions.sh: which transactions there are, how long they have been open, and in which
 // partitions. It finds transactions that hang, and aborts them.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // cub zk-ready and cub kafka-ready: what compose files for Confluent's images call to wait for a
 // cluster. The arguments and exit statuses are those of Confluent's cub: 0 when ready, 1 when the
 // time is over, 2 for a wrong command line.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

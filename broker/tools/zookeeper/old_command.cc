@@ -2,7 +2,7 @@
 //
 // The tool looks the brokers up, prints the Kafka 4 command on stderr, and runs that command. So
 // results, errors and exit statuses are those of the same tool with --bootstrap-server.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

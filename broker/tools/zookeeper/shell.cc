@@ -2,7 +2,7 @@
 //
 // Output and exit statuses are those of Kafka 2.8's script, with ZooKeeper 3.5: scripts take its
 // last line. Without COMMAND it reads commands from stdin, and exits with the last one's status.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "labs/console/cluster/kafka_calls.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>

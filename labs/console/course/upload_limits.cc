@@ -1,6 +1,6 @@
 #include "labs/console/course/upload_limits.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>

@@ -2,7 +2,7 @@
 // ./lab cluster, so that the console needs neither the memory nor the time.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <cerrno>

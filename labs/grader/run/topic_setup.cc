@@ -1,6 +1,6 @@
 #include "labs/grader/run/topic_setup.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,6 +1,6 @@
 #include "labs/grader/sandbox/python_files.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <chrono>
 #include <string>

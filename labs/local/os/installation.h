@@ -3,7 +3,7 @@
 // before its arguments go in, so no message has two forms, and a user's text stays as it is.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <optional>

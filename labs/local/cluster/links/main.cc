@@ -1,6 +1,6 @@
 // kraftlab-links: the network between the nodes of a local cluster, see links.h. `./lab cluster` and the
 // labs start it (labs/local/cluster/cluster.h).
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
