@@ -1,27 +1,5 @@
-// The learner's programs in a run: started once for each act, and helped or hindered by what the
-// brokers write meanwhile.
-//
-// One after another (`in_turn`): the next act begins when the program of the one before has ended.
-// A fault of the kinds stall and mute leaves a request without answer for ever; what it stands for
-// is the death of the program at that very moment. So the program is killed, and the same act
-// starts again.
-//
-// Or together: acts are all started at once, but for those that a fault starts.
-//
-//   mark ... then start N     starts act N (from 1)
-//   stall ..., mute ...       the program that set it off is killed, and stays dead
-//
-// In both ways, the fault `crash` (broker/evidence/crashes.h) kills a program at each boundary of its
-// cycle, and its act starts again. A program that ends after the fault `reject` starts again, too, as
-// under a supervisor. In turn, status 0 means that it has done its work.
-//
-// With a `cue` only the first act is started at once. The actions that the cue names
-// (labs/grader/model/action.h) are done in their order, each once.
-//
-// The run ends when every program has ended (and no cue came for a while), when phases.h says
-// so, or at the time limit.
-// The time that a program takes to start (run_monitor.h) or cannot run (stall_watch.h) counts for
-// neither.
+// The shell of a run's loop (run_loop.h). It owns the learner's processes, the evidence, the fixtures
+// and the clock. It tells the loop what happens and carries out its commands, and decides nothing.
 #pragma once
 
 #include <chrono>

@@ -13,7 +13,8 @@ namespace {
 
 constexpr int64_t pass_margin_ms = 200;  // for a surplus record
 constexpr int64_t fail_margin_ms = 400;
-constexpr int64_t own_end_ms_max = 2000;  // to print the error that explains a failure
+constexpr int64_t at_end_idle_ms = 15'000;  // for a consumer at the log's end to go back
+constexpr int64_t own_end_ms_max = 2000;    // to print the error that explains a failure
 
 // When the last session ends of the members that were killed and stay dead; 0: there is none.
 int64_t dead_sessions_end_us(const Model& model) {
@@ -60,25 +61,34 @@ int64_t service_timeouts_end_us(const Model& model) {
 
 }  // namespace
 
-Phases::Next Phases::decide(const Model& model, Outcome now, const Times& times) {
-  if (std::exchange(outcome, now) != now) {
-    outcome_since_ms = times.run_ms;
+Phases::Next Phases::decide(const Model& model, const Standing& standing, const Times& times,
+                            bool has_several_sources) {
+  const Outcome now = standing.outcome;
+  if (std::exchange(outcome_, now) != now) {
+    outcome_since_ms_ = times.run_ms;
   }
-  const int64_t steady_ms = times.run_ms - outcome_since_ms;
-  const int64_t fail_ms = programs_exit ? own_end_ms_max : has_several_sources ? fail_margin_ms : 0;
+  const std::optional<int64_t> probe_after_idle_ms = standing.probe.after_idle_ms;
+  awaits_probe_ = !standing.probe.next_round.empty();
+  is_probe_due_ = awaits_probe_ && (now == Outcome::Pass || probe_after_idle_ms == 0);
+  const int64_t steady_ms = times.run_ms - outcome_since_ms_;
+  const int64_t fail_ms = programs_exit_        ? own_end_ms_max
+                          : has_several_sources ? fail_margin_ms
+                                                : 0;
   if ((now == Outcome::Fail && steady_ms >= fail_ms) ||
-      (now == Outcome::Pass && !programs_exit && steady_ms >= pass_margin_ms)) {
-    return now == Outcome::Pass && awaits_probe ? Next::Probe : Next::StopDecided;
+      (now == Outcome::Pass && !programs_exit_ && steady_ms >= pass_margin_ms)) {
+    return now == Outcome::Pass && awaits_probe_ ? Next::Probe : Next::StopDecided;
   }
   if (probe_after_idle_ms && times.idle_ms >= std::max(*probe_after_idle_ms, pass_margin_ms)) {
     return Next::Probe;
   }
   // A listener never exits. Any timer of its own has fired by then, and could have spoiled the pass.
-  if (now == Outcome::Pass && !awaits_probe && std::min(steady_ms, times.idle_ms) >= hold_ms) {
+  if (now == Outcome::Pass && !awaits_probe_ && std::min(steady_ms, times.idle_ms) >= hold_ms) {
     return Next::StopIdle;
   }
+  const bool waits_at_end = !standing.findings.empty() && standing.findings.back().waits_at_end;
+  const int64_t idle_limit_ms = waits_at_end ? at_end_idle_ms : idle_limit_ms_;
   if (idle_limit_ms == 0 || times.idle_ms <= idle_limit_ms ||
-      (now == Outcome::Pass && awaits_probe)) {
+      (now == Outcome::Pass && awaits_probe_)) {
     return Next::GoOn;
   }
   if (!model.run.services.empty() && find_deed<action::KillNode>(model) != nullptr &&

@@ -7,14 +7,14 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 
 #include "labs/grader/model/model.h"
-#include "labs/grader/verdict/verdict.h"
+#include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
 
-struct Phases {
+class Phases {
+ public:
   enum class Next : uint8_t { GoOn, Heal, Probe, StopDecided, StopIdle };
   struct Times {
     int64_t wall_us = 0;
@@ -23,17 +23,28 @@ struct Phases {
     int64_t left_ms = 0;  // until the time limit
   };
 
-  // `now` is the outcome so far: Fail only if nothing can undo it.
-  Next decide(const Model& model, Outcome now, const Times& times);
+  // `programs_exit` by themselves when their work is done. An idle limit of 0 means none.
+  Phases(bool programs_exit, int64_t idle_limit_ms)
+      : programs_exit_(programs_exit), idle_limit_ms_(idle_limit_ms) {}
 
-  bool programs_exit = false;  // by themselves, when their work is done
-  // Nodes, tables and files are read in turn, so a look may see an effect without its cause.
-  bool has_several_sources = false;
-  bool awaits_probe = false;
-  std::optional<int64_t> probe_after_idle_ms = {};  // none: only when all rules pass
-  int64_t idle_limit_ms = 0;                        // 0: none
-  Outcome outcome = Outcome::Inconclusive;
-  int64_t outcome_since_ms = 0;
+  // Nodes, tables and files are read in turn, so with several sources a look may see an effect without
+  // its cause.
+  Next decide(const Model& model, const Standing& standing, const Times& times,
+              bool has_several_sources);
+
+  // These three are as of the last decision.
+  [[nodiscard]] Outcome outcome() const { return outcome_; }
+  [[nodiscard]] bool awaits_probe() const { return awaits_probe_; }
+  // Only the margin for a surplus record is left before the next round.
+  [[nodiscard]] bool is_probe_due() const { return is_probe_due_; }
+
+ private:
+  bool programs_exit_;
+  int64_t idle_limit_ms_;
+  Outcome outcome_ = Outcome::Inconclusive;
+  int64_t outcome_since_ms_ = 0;
+  bool awaits_probe_ = false;
+  bool is_probe_due_ = false;
 };
 
 }  // namespace kraftlab

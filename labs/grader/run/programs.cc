@@ -45,11 +45,6 @@ Programs::Programs(const ProgramPlan& plan, const RunData& data)
       data_(data),
       acts_(data.acts.empty() ? std::vector<Environment>{{}} : data.acts) {}
 
-bool Programs::has_variable(const Member& member, const std::string& variable) const {
-  return std::ranges::any_of(
-      act_of(member), [&](const auto& one) { return one.first + "=" + one.second == variable; });
-}
-
 Command Programs::command_of(std::vector<std::string> arguments, Environment variables) const {
   const fs::path folder = fs::absolute(plan_.solution);
   variables.insert(plan_.environment.begin(), plan_.environment.end());

@@ -1,5 +1,5 @@
 // Programs: the processes of the learner's `run` in one graded run. What happens to each is written
-// into the evidence (ProgramState in broker/evidence/state.h). crew.h decides when.
+// into the evidence (ProgramState in broker/evidence/state.h). run_loop.h decides when.
 #pragma once
 
 #include <chrono>
@@ -40,14 +40,8 @@ class Programs {
 
   Programs(const ProgramPlan& plan, const RunData& data);
 
-  size_t acts() const { return acts_.size(); }
   // One for each start.
   const std::vector<Member>& members() const { return members_; }
-  // Whether its act sets this "NAME=VALUE".
-  const Environment& act_of(const Member& member) const {
-    return acts_.at(static_cast<size_t>(member.start.act));
-  }
-  bool has_variable(const Member& member, const std::string& variable) const;
 
   Result<> start(size_t act);
   Result<> kill(size_t member);

@@ -1,199 +1,221 @@
 #include "labs/grader/run/supervisor.h"
 
-#include <signal.h>
-
 #include <algorithm>
-#include <thread>
 #include <utility>
 
 #include "labs/grader/model/program_names.h"
-#include "labs/grader/run/run_kit.h"
+#include "labs/grader/verdict/ending.h"
 
 namespace kraftlab {
+namespace {
 
-void announce(const ProgramPlan& plan, const Message& line) {
-  if (plan.announce != nullptr) {
-    plan.announce(line);
+constexpr int restarts_after_node_loss = 5;
+
+}  // namespace
+
+Supervisor::Supervisor(const LoopPlan& plan, LoopCommands& commands)
+    : plan_(plan),
+      commands_(commands),
+      acts_(plan.data.acts.empty() ? std::vector<Environment>{{}} : plan.data.acts) {}
+
+void Supervisor::start_first_acts() {
+  const size_t count = plan_.in_turn || plan_.cue != nullptr ? 1 : acts_.size();
+  for (size_t act = 0; act < count; ++act) {
+    const auto starts_it = [&](const std::string& text) {
+      const FiredFault fault(text);
+      return fault.plan().then == kafka::FollowUp::Start && fault.plan().act == act;
+    };
+    if (std::ranges::none_of(plan_.data.faults, starts_it)) {
+      launch(act);
+    }
   }
 }
 
-Supervisor::Members Supervisor::running(const std::function<bool(const Member&)>& is_meant) const {
-  Members found;
-  for (size_t i = 0; i < programs_.members().size(); ++i) {
-    if (!programs_.members()[i].ended && is_meant(programs_.members()[i])) {
-      found.push_back(i);
+bool Supervisor::start_next_act() {
+  const Child& last = children_.back();
+  const size_t next = last.act + 1;
+  if (next >= acts_.size() || last.exit_status == blocked_exit_status) {
+    return false;
+  }
+  commands_.push_back({.kind = Kind::PrepareAct, .act = next});
+  launch(next);
+  return true;
+}
+
+void Supervisor::obey(const Fired& fired) {
+  const FiredFault& fault = fired.fault;
+  const bool is_error = fault.is(FaultAction::Error) || fault.is(FaultAction::Lose);
+  if (fault.is_crash()) {
+    if (fault.moment() == CrashMoment::Before) {
+      commands_.push_back({.kind = Kind::Sleep, .sleep_ms = plan_.run_ahead_ms});
+    }
+    Starts senders = senders_of(fired);
+    std::erase_if(senders, [&](size_t start) { return !children_[start].is_alive(); });
+    crash(senders);
+  } else if (fault.is(FaultAction::Reject) || (is_error && !plan_.data.services.empty())) {
+    for (const size_t start : senders_of(fired)) {
+      children_[start].is_rejected = true;
+    }
+  } else if (fault.is(FaultAction::Stall) || fault.is(FaultAction::Mute)) {
+    // A program without a name is replaced by its lab's cue, as in a takeover.
+    Starts meant = known_senders_of(fired);
+    std::erase_if(meant, [&](size_t start) {
+      const Child& one = children_[start];
+      return !one.is_alive() || !(plan_.in_turn || acts_[one.act].contains("CLIENT_ID"));
+    });
+    plan_.in_turn ? crash(meant) : signal(Kind::Kill, meant);
+  } else if (fault.plan().then == kafka::FollowUp::Start) {
+    launch(fault.plan().act);
+  }
+}
+
+void Supervisor::carry_out(const Action& due) {
+  using namespace action;
+  if (plan_.is_trial && !traits_of(due).is_in_trials) {
+    return;
+  }
+  // The calls of a service may fail from now on.
+  if (is_one_of<CutNode, CutLink, StartProgram, ReplaceProgram>(due) &&
+      !plan_.data.services.empty()) {
+    restarts_left_ = restarts_after_node_loss;
+  }
+  if (const auto* start = std::get_if<StartProgram>(&due)) {
+    launch(static_cast<size_t>(start->program - 1));
+  } else if (const auto* later = std::get_if<AddFaultAtRestart>(&due)) {
+    due_at_restart_.emplace_back(AddFault{later->fault});
+  } else if (is_one_of<Note, BeginProbe>(due)) {
+    commands_.push_back({.kind = Kind::Record, .action = due});
+  } else if (const auto* again = std::get_if<RestartProgram>(&due)) {
+    size_t latest = children_.size() - 1;
+    while (latest > 0 && std::cmp_not_equal(children_[latest].act + 1, again->program)) {
+      --latest;
+    }
+    restart_exited(latest);
+  } else if (const auto* pause = std::get_if<SuspendProgramFor>(&due)) {
+    signal(Kind::Suspend, alive_of(pause->program));
+    commands_.push_back({.kind = Kind::Sleep, .sleep_ms = pause->ms});
+    signal(Kind::Resume, alive_of(pause->program));
+  } else {
+    if (traits_of(due).is_announced) {
+      commands_.push_back({.kind = Kind::Announce,
+                           .line = msg("planned step: {}. Errors from your client are expected now",
+                                       to_text(due))});
+    }
+    if (!signal_programs(due)) {
+      commands_.push_back({.kind = Kind::CarryOut, .action = due});
+    }
+  }
+}
+
+void Supervisor::restart_rejected() {
+  for (size_t start = 0; start < children_.size(); ++start) {
+    const Child& one = children_[start];
+    const bool is_done =
+        one.exit_status == blocked_exit_status || (plan_.in_turn && one.exit_status == 0);
+    if (one.exit_status && !is_done && !one.is_restarted &&
+        (one.is_rejected || restarts_left_ > 0)) {
+      restarts_left_ = std::max(restarts_left_ - 1, 0);
+      restart_exited(start);
+    }
+  }
+}
+
+Supervisor::Starts Supervisor::alive(const std::function<bool(const Child&)>& is_meant) const {
+  Starts found;
+  for (size_t start = 0; start < children_.size(); ++start) {
+    if (children_[start].is_alive() && is_meant(children_[start])) {
+      found.push_back(start);
     }
   }
   return found;
 }
 
-Supervisor::Members Supervisor::running_program(int program) const {
-  return running([&](const Member& one) { return one.start.act + 1 == program; });
+Supervisor::Starts Supervisor::alive_of(int program) const {
+  return alive([&](const Child& one) { return std::cmp_equal(one.act + 1, program); });
 }
 
-Supervisor::Members Supervisor::running_with(const std::string& variable) const {
-  return running([&](const Member& one) {
-    return plan_.in_turn || variable.empty() || programs_.has_variable(one, variable);
+// The start that sent the request, even if it has ended. The result is empty if that is not known.
+Supervisor::Starts Supervisor::known_senders_of(const Fired& fired) const {
+  const auto sender = std::ranges::find(children_, fired.process_group, &Child::process);
+  if (sender != children_.end()) {
+    return {static_cast<size_t>(sender - children_.begin())};
+  }
+  return alive([&](const Child& one) {
+    return plan_.in_turn || is_client_of(acts_[one.act], fired.client_id);
   });
 }
 
-Result<> Supervisor::each_of(const Members& members, Result<> (Programs::*action)(size_t)) {
-  for (const size_t member : members) {
-    TRY((programs_.*action)(member));
-  }
-  return {};
+// If the sender is not known, all running programs that the fault names.
+Supervisor::Starts Supervisor::senders_of(const Fired& fired) const {
+  const std::string& named = fired.fault.plan().programs;
+  const auto is_named = [&](const Child& one) {
+    return named.empty() || std::ranges::any_of(acts_[one.act], [&](const auto& variable) {
+             return variable.first + "=" + variable.second == named;
+           });
+  };
+  const Starts known = known_senders_of(fired);
+  return known.empty() ? alive(is_named) : known;
 }
 
-Result<> Supervisor::crash(const Members& members) {
-  TRY(each_of(members, &Programs::kill));
-  for (const size_t member : members) {
-    TRY(restart(member));
-  }
-  return {};
-}
-
-Result<> Supervisor::restart(size_t member) {
-  const auto act = static_cast<size_t>(programs_.members()[member].start.act);
-  for (const auto& fixture : plan_.fixtures) {
-    TRY(fixture->before_restart(act));
-  }
-  for (const Action& due : std::exchange(due_at_restart_, {})) {
-    TRY(plan_.carry_out(due));
-  }
-  return programs_.start(act);
-}
-
-Result<> Supervisor::restart_ended(size_t member) {
-  announce(plan_.program, msg("the program ended after that error, and starts again"));
-  restarted_.insert(member);
-  signal_all_with(programs_.members()[member].marker, SIGKILL);
-  return restart(member);
-}
-
-// The program that sent the request, even if it has ended. Empty if that is not known.
-Supervisor::Members Supervisor::known_senders_of(const Fired& fired) const {
-  const auto& all = programs_.members();
-  const auto sender = std::ranges::find(all, fired.process_group,
-                                        [](const Member& one) { return one.process.pid(); });
-  if (sender != all.end()) {
-    return Members{static_cast<size_t>(sender - all.begin())};
-  }
-  return running([&](const Member& one) {
-    return plan_.in_turn || is_client_of(programs_.act_of(one), fired.client_id);
-  });
-}
-
-// If the sender is not known, all running programs that the plan names.
-Supervisor::Members Supervisor::senders_of(const Fired& fired) const {
-  const Members known = known_senders_of(fired);
-  return known.empty() ? running_with(fired.fault.plan().programs) : known;
-}
-
-Result<> Supervisor::obey(const Fired& fired) {
-  const FiredFault& fault = fired.fault;
-  if (fault.is_crash()) {
-    if (fault.moment() == CrashMoment::Before) {
-      std::this_thread::sleep_for(plan_.run_ahead);
-    }
-    Members senders = senders_of(fired);
-    std::erase_if(senders, [&](size_t member) { return programs_.members()[member].ended; });
-    return crash(senders);
-  }
-  const bool is_error = fault.is(FaultAction::Error) || fault.is(FaultAction::Lose);
-  if (fault.is(FaultAction::Reject) || (has_services_ && is_error)) {
-    const Members senders = senders_of(fired);
-    rejected_.insert(senders.begin(), senders.end());
-    return {};
-  }
-  if (fault.is(FaultAction::Stall) || fault.is(FaultAction::Mute)) {
-    // A program without a name is replaced by its lab's cue, as in a takeover.
-    Members meant = known_senders_of(fired);
-    std::erase_if(meant, [&](size_t member) {
-      const Member& one = programs_.members()[member];
-      return one.ended || !(plan_.in_turn || programs_.act_of(one).contains("CLIENT_ID"));
-    });
-    return plan_.in_turn ? crash(meant) : each_of(meant, &Programs::kill);
-  }
-  return fault.plan().then == kafka::FollowUp::Start ? programs_.start(fault.plan().act)
-                                                     : Result<>{};
-}
-
-Result<> Supervisor::carry_out(const Action& due) {
+// Returns false if the action is not about a program.
+bool Supervisor::signal_programs(const Action& due) {
   using namespace action;
-  if (plan_.program.is_trial && !traits_of(due).is_in_trials) {
-    return {};
-  }
-  if (is_one_of<CutNode, CutLink, StartProgram, ReplaceProgram>(due) &&
-      has_services_) {  // its calls may fail now
-    restarts_left_ = restarts_after_node_loss;
-  }
-  if (const auto* start = std::get_if<StartProgram>(&due)) {
-    return programs_.start(static_cast<size_t>(start->program - 1));
-  }
-  if (const auto* later = std::get_if<AddFaultAtRestart>(&due)) {
-    due_at_restart_.emplace_back(AddFault{later->fault});
-    return {};
-  }
-  if (is_one_of<Note, BeginProbe>(due)) {
-    return add_deed(plan_.program.evidence.parent_path(), due);
-  }
-  if (const auto* again = std::get_if<RestartProgram>(&due)) {
-    size_t latest = programs_.members().size() - 1;
-    while (latest > 0 && programs_.members()[latest].start.act + 1 != again->program) {
-      --latest;
-    }
-    return restart_ended(latest);
-  }
-  if (const auto* pause = std::get_if<SuspendProgramFor>(&due)) {
-    const Members meant = running_program(pause->program);
-    TRY(each_of(meant, &Programs::suspend));
-    std::this_thread::sleep_for(std::chrono::milliseconds(pause->ms));
-    return each_of(meant, &Programs::resume);
-  }
-  if (traits_of(due).is_announced) {
-    announce(plan_.program,
-             msg("planned step: {}. Errors from your client are expected now", to_text(due)));
+  if (is_one_of<RestartSilent, ReplaceProgram>(due)) {
+    commands_.push_back({.kind = Kind::Record, .action = due});
   }
   if (const auto* kill = std::get_if<KillProgram>(&due)) {
-    return each_of(running_program(kill->program), &Programs::kill);
+    signal(Kind::Kill, alive_of(kill->program));
+  } else if (const auto* suspend = std::get_if<SuspendProgram>(&due)) {
+    signal(Kind::Suspend, alive_of(suspend->program));
+  } else if (const auto* resume = std::get_if<ResumeProgram>(&due)) {
+    signal(Kind::Resume, alive_of(resume->program));
+  } else if (const auto* once = std::get_if<CrashProgram>(&due)) {
+    crash(alive_of(once->program));
+  } else if (const auto* commit = std::get_if<CrashAtCommit>(&due)) {
+    crash(alive_of(commit->program));
+  } else if (const auto* silent = std::get_if<RestartSilent>(&due)) {
+    crash(alive_of(silent->program));
+  } else if (const auto* replaced = std::get_if<ReplaceProgram>(&due)) {
+    crash(alive_of(replaced->program));
+  } else {
+    return false;
   }
-  if (const auto* once = std::get_if<CrashProgram>(&due)) {
-    return crash(running_program(once->program));
-  }
-  if (is_one_of<RestartSilent, ReplaceProgram>(due)) {
-    TRY(add_deed(plan_.program.evidence.parent_path(), due));
-    const auto* silent = std::get_if<RestartSilent>(&due);
-    return crash(running_program(silent ? silent->program : std::get<ReplaceProgram>(due).program));
-  }
-  if (const auto* commit = std::get_if<CrashAtCommit>(&due)) {
-    return crash(running_program(commit->program));
-  }
-  if (const auto* suspend = std::get_if<SuspendProgram>(&due)) {
-    return each_of(running_program(suspend->program), &Programs::suspend);
-  }
-  if (const auto* resume = std::get_if<ResumeProgram>(&due)) {
-    return each_of(running_program(resume->program), &Programs::resume);
-  }
-  for (const auto& fixture : plan_.fixtures) {
-    const bool is_done = TRY(fixture->carry_out(due));
-    if (is_done) {
-      return {};
-    }
-  }
-  return plan_.carry_out(due);
+  return true;
 }
 
-Result<> Supervisor::restart_rejected() {
-  for (size_t i = 0; i < programs_.members().size(); ++i) {
-    const Member& one = programs_.members()[i];
-    const bool is_done = plan_.in_turn && one.start.exit_code == 0;
-    if (one.ended && !one.start.killed && !one.start.idle && !is_done && !restarted_.contains(i) &&
-        (rejected_.erase(i) > 0 || restarts_left_ > 0)) {
-      restarts_left_ = std::max(restarts_left_ - 1, 0);
-      TRY(restart_ended(i));
-    }
+void Supervisor::launch(size_t act) {
+  commands_.push_back({.kind = Kind::Launch, .act = act, .start = children_.size()});
+  children_.push_back({.act = act});
+}
+
+void Supervisor::signal(Kind kind, const Starts& starts) {
+  for (const size_t start : starts) {
+    commands_.push_back({.kind = kind, .start = start});
+    children_[start].is_killed = kind == Kind::Kill;
   }
-  return {};
+}
+
+void Supervisor::crash(const Starts& starts) {
+  signal(Kind::Kill, starts);
+  for (const size_t start : starts) {
+    restart(children_[start].act);
+  }
+}
+
+void Supervisor::restart(size_t act) {
+  commands_.push_back({.kind = Kind::PrepareRestart, .act = act});
+  for (const Action& due : std::exchange(due_at_restart_, {})) {
+    commands_.push_back({.kind = Kind::CarryOut, .action = due});
+  }
+  launch(act);
+}
+
+void Supervisor::restart_exited(size_t start) {
+  commands_.push_back({.kind = Kind::Announce,
+                       .line = msg("the program ended after that error, and starts again")});
+  commands_.push_back({.kind = Kind::KillLeftovers, .start = start});
+  children_[start].is_restarted = true;
+  restart(children_[start].act);
 }
 
 }  // namespace kraftlab

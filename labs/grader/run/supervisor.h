@@ -1,54 +1,81 @@
-// Supervisor: kills, suspends and restarts a run's programs, as the faults and the lab's cue demand.
-// crew.h says what each fault stands for, and decides when the run ends.
+// Supervisor: decides which programs of a run are started, killed, suspended and restarted. Faults,
+// cues and the error probe only ask for that. It is pure, and a part of the loop (run_loop.h).
+//
+// Acts run in turn, each when the program of the one before has ended, or together. With a cue, only
+// the first act starts by itself. The faults stand for this:
+//
+//   mark ... then start N   starts act N (from 1)
+//   stall ..., mute ...     the request stays without a response, which stands for the death of its
+//                           program at that moment. In turn, the program is killed and starts again.
+//                           Otherwise a program with a CLIENT_ID is killed and stays dead, and any
+//                           other is left to the lab's cue
+//   crash ...               kills the program at each boundary of its cycle, and starts it again
+//                           (broker/evidence/crashes.h)
+//   reject ...              a program that exits afterwards starts again. In turn, status 0 means
+//                           that it has done its work. For a service, `error` and `lose` do the same
 #pragma once
 
 #include <functional>
-#include <set>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "labs/grader/run/crew.h"
 #include "labs/grader/run/evidence_watch.h"
+#include "labs/grader/run/loop_command.h"
 
 namespace kraftlab {
 
-// A line for the learner, if the plan has a place for it.
-void announce(const ProgramPlan& plan, const Message& line);
-
 class Supervisor {
  public:
-  Supervisor(const CrewPlan& plan, Programs& programs, bool has_services)
-      : plan_(plan), programs_(programs), has_services_(has_services) {}
+  // One start of a program.
+  struct Child {
+    size_t act = 0;
+    int process = 0;                      // It is 0 until the shell has reported it.
+    std::optional<int> exit_status = {};  // Only a start that has ended by itself has one.
+    bool is_killed = false;
+    bool is_rejected = false;   // It has got a planned error, so it may exit.
+    bool is_restarted = false;  // It has exited, and another start has taken its place.
 
-  Result<> obey(const Fired& fired);
-  Result<> carry_out(const Action& due);
+    [[nodiscard]] bool is_alive() const { return !exit_status && !is_killed; }
+  };
 
-  // Starts each program again that has ended after a rejection, and a service that has lost a node.
-  Result<> restart_rejected();
-  bool has_restarted(size_t member) const { return restarted_.contains(member); }
+  // Each decision adds to `commands`. Both arguments must outlive the supervisor.
+  Supervisor(const LoopPlan& plan, LoopCommands& commands);
+
+  // Starts the acts that wait neither for their turn, nor for a cue, nor for a fault.
+  void start_first_acts();
+  // Returns false if no act follows the last one that was started.
+  bool start_next_act();
+  void obey(const Fired& fired);
+  void carry_out(const Action& due);
+  // Starts each program again that has exited after a rejection, and a service that has lost a node.
+  void restart_rejected();
+
+  void on_launched(size_t start, int process) { children_.at(start).process = process; }
+  void on_exit(size_t start, int status) { children_.at(start).exit_status = status; }
+
+  [[nodiscard]] const std::vector<Child>& children() const { return children_; }
 
  private:
-  using Member = Programs::Member;
-  using Members = std::vector<size_t>;
+  using Kind = LoopCommand::Kind;
+  using Starts = std::vector<size_t>;
 
-  Members running(const std::function<bool(const Member&)>& is_meant) const;
-  Members running_program(int program) const;
-  Members running_with(const std::string& variable) const;
-  Members known_senders_of(const Fired& fired) const;
-  Members senders_of(const Fired& fired) const;
-  Result<> each_of(const Members& members, Result<> (Programs::*action)(size_t));
-  Result<> crash(const Members& members);
-  Result<> restart(size_t member);
-  Result<> restart_ended(size_t member);
+  [[nodiscard]] Starts alive(const std::function<bool(const Child&)>& is_meant) const;
+  [[nodiscard]] Starts alive_of(int program) const;
+  [[nodiscard]] Starts known_senders_of(const Fired& fired) const;
+  [[nodiscard]] Starts senders_of(const Fired& fired) const;
+  bool signal_programs(const Action& due);
+  void launch(size_t act);
+  void signal(Kind kind, const Starts& starts);
+  void crash(const Starts& starts);
+  void restart(size_t act);
+  void restart_exited(size_t start);
 
-  static constexpr int restarts_after_node_loss = 5;
-
-  const CrewPlan& plan_;
-  Programs& programs_;
-  bool has_services_;
+  const LoopPlan& plan_;
+  LoopCommands& commands_;
+  std::vector<Environment> acts_;
+  std::vector<Child> children_;
   int restarts_left_ = 0;
-  std::set<size_t> rejected_;  // members
-  std::set<size_t> restarted_;
   std::vector<Action> due_at_restart_;
 };
 

@@ -2,9 +2,11 @@
 #include <algorithm>
 
 #include "labs/16_postgres/database.h"
+#include "labs/grader/run/crew.h"
 #include "labs/grader/run/run.h"
+#include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/session_expiry.h"
-#include "labs/grader/run/supervisor.h"
+#include "tests/support/source_folder.h"
 #include "tests/unit/labs/folder_fixture.h"
 
 namespace kraftlab {
@@ -25,7 +27,9 @@ TEST_F(RunFixtures, ALabWithADatabaseAndAnErrorProbeKeepsBoth) {
   const RunPlan plan;
   const RunData data{.database = {.schema = {"create table orders (id text);"}}};
   const FixtureRun run{.plan = plan, .data = data, .folder = folder_};
-  CrewPlan crew{.program = {.solution = folder_, .evidence = write("evidence", "")},
+  const std::string head =
+      std::string(kafka::evidence::magic) + entry_text(kafka::evidence::Type::Run, to_json(data));
+  CrewPlan crew{.program = {.solution = folder_, .evidence = write("evidence", head)},
                 .fixtures = fixtures_of(*find_lab("17"), run)};  // it names no fixture itself
   EXPECT_TRUE(dynamic_cast<Database*>(crew.fixtures.at(0).get()));
   EXPECT_TRUE(dynamic_cast<ExpiryAtRestart*>(crew.fixtures.at(1).get()));
@@ -33,35 +37,24 @@ TEST_F(RunFixtures, ALabWithADatabaseAndAnErrorProbeKeepsBoth) {
   for (auto& fixture : crew.fixtures) {
     fixture = std::make_unique<RestartCounter>(run);
   }
-  std::filesystem::create_symlink("/bin/true", folder_ / "run");
-  Programs programs(crew.program, data);
-  ASSERT_TRUE(programs.start(0));
-  ASSERT_TRUE(Supervisor(crew, programs, false).carry_out(action::CrashProgram{1, "a test"}));
+  // The first start sleeps until it is killed. The second finds the file `done`, and exits.
+  std::filesystem::permissions(write("run", "#!/bin/sh\ntest -e done || exec sleep 600\n"),
+                               std::filesystem::perms::owner_all);
+  crew.in_turn = true;
+  crew.cue = [](const Model&) -> std::vector<Action> {
+    return {action::AddFaultAtRestart{"a fault"}, action::CrashProgram{1, "a test"}};
+  };
+  crew.carry_out = [&](const Action&) -> Result<> {
+    write("done", "");
+    return {};
+  };
+  crew.program.helpers = source_folder() / "labs/runtime/bin";
+  const auto end = run_crew(crew, data);
+  ASSERT_TRUE(end) << end.error().message;
+  EXPECT_EQ(end->starts.size(), 2);
   for (const auto& fixture : crew.fixtures) {
     EXPECT_EQ(dynamic_cast<RestartCounter&>(*fixture).restarts, 1);
   }
-}
-
-TEST_F(RunFixtures, AFaultForTheNextStartIsAddedWhileNoProgramRuns) {
-  const RunData data;
-  CrewPlan crew{.program = {.solution = folder_, .evidence = write("evidence", "")}};
-  std::filesystem::permissions(write("run", "#!/bin/sh\nexec sleep 600\n"),
-                               std::filesystem::perms::owner_all);
-  Programs programs(crew.program, data);
-  std::vector<std::string> added;
-  crew.carry_out = [&](const Action& due) -> Result<> {
-    EXPECT_TRUE(std::ranges::all_of(programs.members(), &Programs::Member::ended));
-    added.push_back(to_text(due));
-    return {};
-  };
-  Supervisor supervisor(crew, programs, false);
-  ASSERT_TRUE(programs.start(0));
-  ASSERT_TRUE(supervisor.carry_out(action::AddFaultAtRestart{"delay Fetch at request 1"}));
-  for (const char* why : {"the first crash", "the second crash"}) {
-    ASSERT_TRUE(supervisor.carry_out(action::CrashProgram{1, why}));
-    EXPECT_EQ(added, std::vector<std::string>{"add delay Fetch at request 1"}) << why;
-  }
-  EXPECT_TRUE(programs.kill(2));
 }
 
 }  // namespace

@@ -19,10 +19,10 @@ class PhasesTranscript : public HandMadeHistory, public testing::WithParamInterf
   std::vector<std::string> play(const std::string& line) {
     const kafka::test::TranscriptCommand command(line);
     if (command.verb == "start") {
-      phases_.programs_exit = command.word(0) == "job";
+      phases_ = Phases(command.word(0) == "job", idle_limit_ms);
       program(1, ProgramState::Is::Started);
     } else if (command.verb == "probe") {
-      phases_.awaits_probe = command.word(0) == "planned";
+      probe_.next_round.resize(command.word(0) == "planned" ? 1 : 0, action::BeginProbe{});
     } else if (command.verb == "write") {
       Exchange& write = produce("shop", "shipments", {"a"});
       write.sent_time_us = command.word(0) == "held" ? 0 : write.sent_time_us;
@@ -45,6 +45,7 @@ class PhasesTranscript : public HandMadeHistory, public testing::WithParamInterf
 
  private:
   static constexpr int64_t limit_ms = 240'000;
+  static constexpr int64_t idle_limit_ms = 20'000;
 
   std::string look(int64_t ms, const std::string& standing) {
     const std::map<std::string, Outcome> outcomes = {
@@ -52,12 +53,14 @@ class PhasesTranscript : public HandMadeHistory, public testing::WithParamInterf
     constexpr std::array names = {"go on", "heal", "probe", "stop: decided", "stop: idle"};
     const Model model = model_of(history_);
     monitor_.look(model, {}, ms, false);
-    return names.at(std::to_underlying(phases_.decide(
-        model, outcomes.at(standing), {ms * 1000, ms, monitor_.idle_ms(), limit_ms - ms})));
+    return names.at(std::to_underlying(
+        phases_.decide(model, {.outcome = outcomes.at(standing), .probe = probe_},
+                       {ms * 1000, ms, monitor_.idle_ms(), limit_ms - ms}, true)));
   }
 
   RunMonitor monitor_{limit_ms / 1000};
-  Phases phases_{.has_several_sources = true, .idle_limit_ms = 20'000};
+  Phases phases_{false, idle_limit_ms};
+  ProbeActions probe_;
   int32_t epoch_ = 0;
 };
 
