@@ -18,6 +18,7 @@ fetch_apache_kafka() {
   export KRAFTLAB_KAFKA_LIBS
   install_jars "$root/tests/conformance/pom.xml" "$KRAFTLAB_KAFKA_LIBS" &&
     install_jars "$root/tests/zookeeper/pom.xml" "$state/peers/kafka-2.8.2" &&
+    install_jars "$root/tests/clients/pom.xml" "$state/peers/kafka-4.4.0" &&
     compgen -G "$KRAFTLAB_KAFKA_LIBS/*.jar" >/dev/null && return
   rm -f "$KRAFTLAB_KAFKA_LIBS/pom.xml"  # the next run fetches them again
   unset KRAFTLAB_KAFKA_LIBS

@@ -36,6 +36,7 @@ class Project:
         for name in ("tests/conformance/pom.xml", "tests/clients/requirements.txt", ".lab/venv/requirements.txt"):
             self.write(name, "")
         self.write("tests/zookeeper/pom.xml", "")
+        self.write("tests/clients/pom.xml", "")
         self.write("tests/labs/solutions_test.py", "")
         self.write("build/kafka/libs/kafka-server", "usual")
         self.write("build-release/kafka/libs/kafka-server", "optimized")
