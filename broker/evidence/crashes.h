@@ -31,6 +31,9 @@
 // answer is late, so a program that waits only for a while goes on without it. With `times`, the
 // program's next tries fail, too, and at once. The broker records "PLAN: Produce mails".
 //
+// The tries end with the process that got the first error. They also end if a process with transactions
+// joins a group as a new member, as Kafka Streams does when it replaces a thread: that is a restart, too.
+//
 // A crash may undo what the program did after the error, so then the step is rejected again. A copy
 // in the topic would hide it, so outside a transaction only a Produce with a new value is rejected.
 //
@@ -119,6 +122,7 @@ class ProgramFaults {
   Values values_in(const RequestFrame& request) const;
   std::optional<Rejection> reject_step(const Fault&, int64_t program, const RequestFrame&);
   std::optional<Rejection> reject_batch(const Fault&, int64_t program, const RequestFrame&);
+  void end_tries_at_rejoin(int64_t program, const RequestFrame& request);
   bool has_begun(const Fault& fault) const;
   int64_t program_of(uint64_t connection) const;
 
@@ -126,6 +130,7 @@ class ProgramFaults {
   std::map<const Fault*, Progress> progress_;
   std::map<std::string, int64_t> records_;  // by topic
   Values handled_;
+  std::set<int64_t> transactional_;        // programs
   std::map<uint64_t, int32_t> groups_;     // of processes, by connection
   std::map<int64_t, FiredFault> crashed_;  // by program
   std::set<uint64_t> blocked_;             // connections whose request was lost

@@ -8,9 +8,29 @@
 
 #include "broker/evidence/crashes.h"
 #include "protocol/api/00_produce.h"
+#include "protocol/api/11_join_group.h"
+#include "protocol/api/22_init_producer_id.h"
+#include "protocol/api/68_consumer_group_heartbeat.h"
+#include "protocol/api/88_streams_group_heartbeat.h"
 #include "protocol/record_batch.h"
 
 namespace kafka {
+namespace {
+
+bool is_join_of_new_member(const RequestFrame& request) {
+  switch (static_cast<ApiKey>(request.header.api_key)) {
+    case ApiKey::JoinGroup:
+      return request_as<JoinGroupRequest>(request).member_id.empty();
+    case ApiKey::ConsumerGroupHeartbeat:
+      return request_as<ConsumerGroupHeartbeatRequest>(request).member_epoch == 0;
+    case ApiKey::StreamsGroupHeartbeat:
+      return request_as<StreamsGroupHeartbeatRequest>(request).member_epoch == 0;
+    default:
+      return false;
+  }
+}
+
+}  // namespace
 
 std::optional<Rejection> ProgramFaults::Tries::reject(const Fault& fault, int64_t sender) {
   program = count == 0 ? sender : program;
@@ -100,12 +120,27 @@ std::optional<Rejection> ProgramFaults::reject_step(const Fault& fault, int64_t 
   return std::nullopt;
 }
 
+void ProgramFaults::end_tries_at_rejoin(int64_t program, const RequestFrame& request) {
+  if (!request_as<InitProducerIdRequest>(request).transactional_id.value_or("").empty()) {
+    transactional_.insert(program);
+  }
+  if (!transactional_.contains(program) || !is_join_of_new_member(request)) {
+    return;
+  }
+  for (auto& [fault, progress] : progress_) {
+    for (auto& [step, tries] : progress.tries) {
+      tries.count = tries.program == program && tries.count > 0 ? fault->times : tries.count;
+    }
+  }
+}
+
 std::optional<Rejection> ProgramFaults::rejection_of(uint64_t connection,
                                                      const RequestFrame& request) {
   const auto key = static_cast<ApiKey>(request.header.api_key);
   if (has_crashed(connection) || key == ApiKey::ShareFetch || key == ApiKey::ShareAcknowledge) {
     return std::nullopt;
   }
+  end_tries_at_rejoin(program_of(connection), request);
   std::optional<Rejection> rejection;
   for (const Fault& fault : plan_.faults()) {
     if (!rejection && fault.is_in_one_partition() && !fault.is_removed) {

@@ -9,6 +9,7 @@
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/08_offset_commit.h"
+#include "protocol/api/11_join_group.h"
 #include "protocol/api/12_heartbeat.h"
 #include "protocol/api/22_init_producer_id.h"
 #include "protocol/api/26_end_txn.h"
@@ -323,6 +324,20 @@ TEST(Rejections, TimesCountsTheTriesOfOneStart) {
   EXPECT_TRUE(faults.rejection_of(1, output).value().is_retry);
   EXPECT_FALSE(faults.rejection_of(1, output));
   EXPECT_FALSE(FaultPlan::parse("reject after 5 ms"));
+}
+
+TEST(Rejections, TriesSurviveANewProducerButNotANewMemberWithTransactions) {
+  const FaultPlan plan = plan_of("reject writing out times 12");
+  ProgramFaults faults(plan);
+  const Sent output = transactional_output();
+  const Sent new_member(JoinGroupRequest{}, 5);
+  EXPECT_TRUE(faults.rejection_of(1, output));
+  EXPECT_FALSE(faults.rejection_of(1, new_member));
+  EXPECT_FALSE(faults.rejection_of(1, Sent(InitProducerIdRequest{.transactional_id = "next"}, 4)));
+  EXPECT_FALSE(faults.rejection_of(1, Sent(JoinGroupRequest{.member_id = "old"}, 5)));
+  EXPECT_TRUE(faults.rejection_of(1, output));
+  EXPECT_FALSE(faults.rejection_of(1, new_member));
+  EXPECT_FALSE(faults.rejection_of(1, output));
 }
 
 TEST(Crashes, OnlyTheFirstAnswerWithRecordsIsADelivery) {
