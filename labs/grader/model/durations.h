@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 namespace kraftlab {
 
@@ -13,9 +14,17 @@ inline constexpr int64_t timer_pause_us = int64_t{timer_pause_ms} * 1000;
 // texts state this bound, because a longer timer or timeout can still pass.
 inline constexpr int32_t hold_ms = 6000;
 
-// A rejected write fails so often in a row. Spring's error handler skips a record after ten attempts.
+// A rejected write fails so often in a row, in every lab that promises not to lose a record. Spring's
+// error handler skips a record after ten attempts. notes/rejected_writes.md tells the learner.
 inline constexpr int rejected_tries = 12;
 // Of declarative labs, and of the fault search, whose users select faults by names with this number.
 inline constexpr int few_rejected_tries = 5;
+
+// The end of a lab's fault `reject`. The first error is held for `held_ms`; one such hold is enough
+// for each program of a lab.
+inline std::string rejection_options(int32_t held_ms = hold_ms) {
+  return " times " + std::to_string(rejected_tries) +
+         (held_ms > 0 ? " after " + std::to_string(held_ms) + " ms" : "");
+}
 
 }  // namespace kraftlab
