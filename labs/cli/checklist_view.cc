@@ -14,6 +14,7 @@
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/verdict/ending.h"
 #include "labs/grader/verdict/step_checks.h"
+#include "labs/local/os/source_files.h"
 #include "labs/local/os/text_columns.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
@@ -139,21 +140,18 @@ void print_example(const std::string& example, size_t indent) {
 // The first line of the learner's files that matches, or null.
 nlohmann::json first_line_with(const RE2& pattern, const fs::path& work) {
   constexpr uintmax_t source_bytes_max = 1U << 20U;
-  std::set<fs::path> files;
-  std::error_code error;  // the lab may not be begun
-  for (const auto& entry : fs::directory_iterator(work, error)) {
-    const std::string name = entry.path().filename();
-    if (!name.starts_with('.') && !name.ends_with(".md") && entry.is_regular_file(error) &&
-        entry.file_size(error) <= source_bytes_max) {
-      files.insert(entry.path());
+  for (const std::string& name : source_files_in(work)) {
+    const fs::path file = work / name;
+    if (std::error_code error; file.filename().string().starts_with('.') || name.ends_with(".md") ||
+                               !fs::is_regular_file(file, error) ||
+                               fs::file_size(file, error) > source_bytes_max) {
+      continue;
     }
-  }
-  for (const fs::path& file : files) {
     std::ifstream lines(file);
     int number = 1;
     for (std::string line; std::getline(lines, line); ++number) {
       if (RE2::PartialMatch(line, pattern)) {
-        return {{"file", file.filename()}, {"line", number}};
+        return {{"file", name}, {"line", number}};
       }
     }
   }

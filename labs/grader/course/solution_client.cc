@@ -8,6 +8,8 @@
 #include <ranges>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "broker/base/text.h"
 #include "labs/local/os/source_files.h"
@@ -16,38 +18,37 @@
 namespace kraftlab {
 namespace {
 
-std::string source_in(const std::filesystem::directory_entry& file) {
-  constexpr uintmax_t source_bytes_max = 1U << 20;
-  std::error_code error;
-  return file.is_regular_file(error) && file.file_size(error) <= source_bytes_max
-             ? read_file(file.path())
-             : "";
-}
+using Sources = std::vector<std::pair<std::string, std::string>>;  // paths, with their texts
 
-// Only `run` and the files that it names: a learner may have left another starter beside them.
-std::map<std::string, std::string> sources_of(const std::filesystem::path& solution,
-                                              bool with_headers = false) {
-  const std::string run = read_file(solution / "run");
-  std::map<std::string, std::string> sources = {{"run", run}};
-  std::error_code error;  // a folder that cannot be read has no sources
-  for (const auto& file : std::filesystem::directory_iterator(solution, error)) {
-    const std::string name = file.path().filename().string();
-    if ((run.contains(name) && !name.ends_with(".md")) || (with_headers && name.ends_with(".h"))) {
-      sources[name] = source_in(file);
+Sources read_sources(const std::filesystem::path& solution, const std::vector<std::string>& names) {
+  constexpr uintmax_t source_bytes_max = 1U << 20;
+  Sources sources;
+  for (const std::string& name : names) {
+    const std::filesystem::path file = solution / name;
+    if (std::error_code error; !name.ends_with(".md") &&
+                               std::filesystem::is_regular_file(file, error) &&
+                               std::filesystem::file_size(file, error) <= source_bytes_max) {
+      sources.emplace_back(name, read_file(file));
     }
   }
   return sources;
 }
 
-std::string code_in_subfolders(const std::filesystem::path& solution) {
-  const RE2 is_code(R"(/.*\.(py|go|java|kt|cc|cpp|h)$)");
-  std::string code;
-  for (const std::string& name : source_files_in(solution)) {
-    if (std::error_code error; RE2::PartialMatch(name, is_code)) {
-      code += source_in(std::filesystem::directory_entry(solution / name, error));
-    }
-  }
-  return code;
+Sources run_and_its_files(const std::filesystem::path& solution) {
+  return read_sources(solution,
+                      source_files_named_in("run " + read_file(solution / "run"), solution));
+}
+
+// Headers, and the code in subfolders except tests. Other files beside `run` do not count, because
+// a learner may have left another starter there.
+Sources library_code(const std::filesystem::path& solution) {
+  const RE2 is_code(R"(/.*\.(py|go|java|kt|cc|cpp)$|\.h$)");
+  const RE2 is_test(R"((^|/)tests?/|_test\.\w+$)");
+  std::vector<std::string> names = source_files_in(solution);
+  std::erase_if(names, [&](const std::string& name) {
+    return !RE2::PartialMatch(name, is_code) || RE2::PartialMatch(name, is_test);
+  });
+  return read_sources(solution, names);
 }
 
 }  // namespace
@@ -66,7 +67,9 @@ std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::pat
   const RE2 fixed_address(
       R"(^(?:[^#/*]|/[^/]|[ (]\*)*?((?:localhost|127\.0\.0\.1):\d+|[\w.-]+:[12]?909\d))");
   std::map<std::string, std::string> found;
-  for (const auto& [name, text] : sources_of(solution, true)) {
+  Sources sources = run_and_its_files(solution);
+  std::ranges::move(library_code(solution), std::back_inserter(sources));
+  for (const auto& [name, text] : sources) {
     for (int number = 1; const auto line : std::views::split(text, '\n')) {
       const std::string_view code = kafka::trim(std::string_view(line));
       for (const auto& [api, beginning, unless] : calls) {
@@ -107,11 +110,13 @@ Client client_in(const std::filesystem::path& solution) {
       {"lab-notebook", Client::ConfluentKafka},
   };
   std::string sources;
-  for (const auto& [name, text] : sources_of(solution)) {
+  for (const auto& [name, text] : run_and_its_files(solution)) {
     sources += text;
   }
   const bool names_tool = sources.contains("kafka-") || sources.contains("kcat ");
-  sources += code_in_subfolders(solution);
+  for (const auto& [name, text] : library_code(solution)) {
+    sources += name.contains('/') ? text : "";  // a header may be that of another starter
+  }
   for (const auto& [text, client] : imports) {
     if (sources.contains(text)) {
       return client;

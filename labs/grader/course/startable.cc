@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "labs/local/os/learner_file.h"
+#include "labs/local/os/source_files.h"
 #include "labs/local/os/text_file.h"
 
 namespace kraftlab {
@@ -67,9 +68,10 @@ Result<> check_source_encodings(const std::filesystem::path& run) {
   std::vector<std::filesystem::path> readable = {run};
   std::vector<std::filesystem::path> in_utf16;
   std::error_code error;  // what cannot be read is for the compiler to report
-  for (const auto& file : std::filesystem::directory_iterator(run.parent_path(), error)) {
-    const std::string extension = file.path().extension();
-    if (file.is_regular_file(error) && !file.path().filename().string().starts_with('.') &&
+  for (const std::string& name : source_files_in(run.parent_path())) {
+    const std::filesystem::path file = run.parent_path() / name;
+    const std::string extension = file.extension();
+    if (std::filesystem::is_regular_file(file, error) && !file.filename().string().starts_with('.') &&
         (compiled.contains(extension) || used_by_name.contains(extension))) {
       const auto decoded = kafka::decode_user_text(beginning(file).substr(0, 4));
       const bool is_utf16 = decoded && decoded->format.encoding != kafka::TextEncoding::Utf8;
@@ -78,8 +80,13 @@ Result<> check_source_encodings(const std::filesystem::path& run) {
   }
   for (const std::filesystem::path& file : in_utf16) {
     const auto uses_it = [&](const std::filesystem::path& other) {
-      return (compiled.contains(file.extension()) && other.extension() == file.extension()) ||
-             read_file(other).contains(file.stem().string());
+      const std::string text = read_file(other);
+      if (file.parent_path() != run.parent_path()) {  // a subfolder may hold an old copy
+        return text.contains(file.stem().string()) && text.contains(file.parent_path().filename().string());
+      }
+      return other.parent_path() == run.parent_path() &&
+             ((compiled.contains(file.extension()) && other.extension() == file.extension()) ||
+              text.contains(file.stem().string()));
     };
     if (std::ranges::any_of(readable, uses_it)) {
       return cannot_start(file, "is in UTF-16, which compilers and interpreters cannot read. Save it as UTF-8");

@@ -26,26 +26,68 @@ bool has_any(std::string_view line, std::initializer_list<std::string_view> word
   return std::ranges::any_of(words, [&](std::string_view word) { return line.contains(word); });
 }
 
-// The place that a line names, with the rest of the line as its text.
-std::optional<ProgramError> place_named_in(std::string_view line,
-                                           const std::vector<std::string>& files) {
-  for (const std::string& file : files) {
-    for (const char* separator : {":", ": ", ": line ", "\", line "}) {
-      const std::string before = file + separator;
-      const size_t at = line.find(before);
-      if (at == std::string_view::npos ||
-          (at > 0 && !std::string_view("/ \"(").contains(line[at - 1]))) {
-        continue;
-      }
-      std::string_view rest = line.substr(at + before.size());
-      int number = 0;
-      if (std::from_chars(rest.begin(), rest.end(), number).ec == std::errc()) {
-        rest.remove_prefix(std::min(rest.find_first_not_of("0123456789:"), rest.size()));
-        return ProgramError{.text = std::string(kafka::trim(rest)), .file = file, .line = number};
-      }
+// The path at the end of the text. A frame of Java has only a file's name, after its package:
+// "at shop.App.main(App.java" gives "shop/App.java".
+std::string path_at_end_of(std::string_view text) {
+  static const RE2 java_frame(R"(([\w.]*\.)?[\w$]+\.[\w$<>]+\(([^()/]+)$)");
+  std::string package;
+  if (std::string name; RE2::PartialMatch(std::string(text), java_frame, &package, &name)) {
+    std::ranges::replace(package, '.', '/');
+    return package + name;
+  }
+  const std::string_view path = text.substr(text.find_last_of(" \t\"(") + 1);
+  return std::string(path.substr(path.starts_with("./") ? 2 : 0));
+}
+
+// How many characters of the file's path the end of the text shows; 0: it names another file.
+size_t shown_length_of(std::string_view file, std::string_view text) {
+  if (text.contains("/site-packages/") || text.contains("/dist-packages/")) {
+    return 0;
+  }
+  if (text == file || (text.ends_with(file) &&
+                       std::string_view("/ \"(").contains(text[text.size() - file.size() - 1]))) {
+    return file.size();
+  }
+  const std::string path = path_at_end_of(text);
+  return file == path || file.ends_with("/" + path) ? path.size() : 0;
+}
+
+// Takes what follows a file's name, and returns its line's number and the remaining text.
+std::optional<ProgramError> line_number_in(std::string_view after_name) {
+  for (const std::string_view separator : {":", ": ", ": line ", "\", line ", ":["}) {
+    std::string_view rest = after_name.substr(std::min(separator.size(), after_name.size()));
+    if (int number = 0; after_name.starts_with(separator) &&
+                        std::from_chars(rest.begin(), rest.end(), number).ec == std::errc()) {
+      const char* place = separator == ":[" ? "0123456789,]" : "0123456789:";  // Maven's is [12,5]
+      rest.remove_prefix(std::min(rest.find_first_not_of(place), rest.size()));
+      return ProgramError{.text = std::string(kafka::trim(rest)), .line = number};
     }
   }
   return std::nullopt;
+}
+
+// The place that a line names, with the rest of the line as its text. Of several files with one
+// name, it is the file of whose path the line shows most.
+std::optional<ProgramError> place_named_in(std::string_view line,
+                                           const std::vector<std::string>& files) {
+  std::optional<ProgramError> best;
+  size_t best_end = line.size();
+  size_t best_length = 0;
+  for (const std::string& file : files) {
+    const std::string_view name = std::string_view(file).substr(file.rfind('/') + 1);
+    for (size_t at = line.find(name); at != std::string_view::npos; at = line.find(name, at + 1)) {
+      const size_t end = at + name.size();
+      auto place = line_number_in(line.substr(end));
+      const size_t length = place ? shown_length_of(file, line.substr(0, end)) : 0;
+      if (place && length > 0 && (end < best_end || (end == best_end && length > best_length))) {
+        place->file = told(file);
+        best = std::move(place);
+        best_end = end;
+        best_length = length;
+      }
+    }
+  }
+  return best;
 }
 
 // Python names the innermost call last, and the error below it. Other threads may print in between.
@@ -110,9 +152,10 @@ std::optional<ProgramError> error_with_place(OutputLines lines,
       return error;
     }
     if (!is_indented(line) && !error->text.empty() &&
-        !has_any(error->text, {"arning:", "note:", "required from"})) {
+        !has_any(error->text, {"arning:", "note:", "required from"}) &&
+        !line.starts_with("[WARNING]") && !line.starts_with("In file included from ")) {
       error->is_of_syntax =
-          RE2::PartialMatch(line, R"(\.go:\d+:\d+: )") ||
+          RE2::PartialMatch(line, R"(\.go:\d+:\d+: |^\[ERROR\] .*:\[\d+,\d+\] )") ||
           RE2::PartialMatch(error->text, "^(fatal )?error: |^[Ss]yntax error|^unexpected EOF");
       return error;
     }

@@ -10,7 +10,7 @@
 
 namespace kraftlab {
 
-// `files`: the names in the learner's folder. The text is one short line of valid UTF-8.
+// `files`: the paths in the learner's folder. The text is one short line of valid UTF-8.
 ProgramError first_error_in(std::string_view output, const std::vector<std::string>& files);
 
 // The same for a run, without the errors that the grader planned. A planned one counts only if it

@@ -24,6 +24,7 @@
 #include "labs/grader/run/topic_setup.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/local/os/local_time.h"
+#include "labs/local/os/source_files.h"
 #include "labs/local/os/stderr_tee.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/services/broker_process.h"
@@ -233,15 +234,6 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   return end;
 }
 
-std::vector<std::string> file_names_in(const fs::path& folder) {
-  std::vector<std::string> names;
-  std::error_code error;  // the program may have removed its folder
-  for (const auto& entry : fs::directory_iterator(folder, error)) {
-    names.push_back(told(entry.path().filename().string()));
-  }
-  return names;
-}
-
 }  // namespace
 
 fs::path evidence_path(const fs::path& runs, const std::string& id) {
@@ -293,7 +285,7 @@ Result<std::string> run_solution(const LabCode& lab, const RunPlan& plan) {
     plan.announce(msg("lines of planned errors that are not shown: {}. They are in {}",
                       planned.folded_lines(), (plan.runs / id / "errors.log").string()));
   }
-  end.error = own_error_in(output, file_names_in(plan.solution), end.starts, planned_errors);
+  end.error = own_error_in(output, source_files_in(plan.solution), end.starts, planned_errors);
   end.client = name(client_in(plan.solution));
   end.unchecked = remarks;
   TRY(finish_evidence(folder, end));

@@ -7,6 +7,7 @@
 #include "broker/evidence/live.h"
 #include "labs/grader/course/jdk.h"
 #include "labs/grader/course/tool_shelf.h"
+#include "labs/local/os/source_files.h"
 #include "labs/local/os/text_file.h"
 
 namespace kraftlab {
@@ -56,6 +57,7 @@ Result<> add_live_deed(const fs::path& live, const std::string& text) {
 void compile_ahead(const RunPlan& plan) {
   constexpr std::chrono::minutes first_build_max{5};
   const std::string run = read_file(plan.solution / "run");
+  const std::vector<std::string> named = source_files_named_in(run, plan.solution);
   const auto call = [&](const std::vector<std::string>& arguments) {
     std::ignore = output_of({.arguments = arguments,
                              .environment = {{"LAB_CACHE", plan.cache.string()}},
@@ -64,15 +66,12 @@ void compile_ahead(const RunPlan& plan) {
   };
   for (const auto& [helper, ending] : {std::pair{"lab-go", ".go"}, std::pair{"lab-cpp", ".cc"}}) {
     std::vector<std::string> arguments = {(plan.helpers / helper).string()};
-    std::error_code error;
-    for (const auto& file : fs::directory_iterator(plan.solution, error)) {
-      const std::string name = file.path().filename().string();
-      if (name.ends_with(ending) && run.contains(helper) && run.contains(name)) {
+    for (const std::string& name : named) {
+      if (name.ends_with(ending) && run.contains(helper)) {
         arguments.push_back(name);
       }
     }
     if (arguments.size() > 1) {
-      std::sort(arguments.begin() + 1, arguments.end());
       call(arguments);
     }
   }
@@ -84,10 +83,8 @@ void compile_ahead(const RunPlan& plan) {
     if (fetch) {
       fetch->wait_until(steady_clock::now() + first_build_max);
     }
-    std::error_code error;
-    for (const auto& file : fs::directory_iterator(plan.solution, error)) {
-      const std::string name = file.path().filename().string();
-      if (name.ends_with(".java") && run.contains(name)) {
+    for (const std::string& name : named) {
+      if (name.ends_with(".java")) {
         call({(plan.helpers / "lab-java").string(), "--compile", name});
       }
     }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
+#include <set>
 #include <string_view>
 
 namespace kraftlab {
@@ -45,6 +47,19 @@ std::vector<std::string> source_files_in(const fs::path& project) {
     }
   }
   return files;
+}
+
+std::vector<std::string> source_files_named_in(std::string text, const fs::path& project) {
+  std::vector<std::string> longest_first = source_files_in(project);
+  std::ranges::sort(longest_first, std::greater(), &std::string::size);
+  std::set<std::string> named;
+  for (const std::string& file : longest_first) {
+    for (size_t at = text.find(file); at != std::string::npos; at = text.find(file, at + 1)) {
+      text.replace(at, file.size(), "\n");
+      named.insert(file);
+    }
+  }
+  return {named.begin(), named.end()};
 }
 
 }  // namespace kraftlab

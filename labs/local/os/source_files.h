@@ -11,4 +11,8 @@ namespace kraftlab {
 // folder, and none through a link. In a very large tree, the deepest folders are left out.
 std::vector<std::string> source_files_in(const std::filesystem::path& project);
 
+// Those of them whose paths occur in the text, sorted. `src/main.cc` does not also name `main.cc`.
+std::vector<std::string> source_files_named_in(std::string text,
+                                               const std::filesystem::path& project);
+
 }  // namespace kraftlab

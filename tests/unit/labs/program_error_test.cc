@@ -43,6 +43,39 @@ TEST(FirstError, OfPythonIsTheOneThatEndedTheProgram) {
   EXPECT_EQ(error_told_in(first + second + "SystemError: flush\n"), "main.py:5 KeyError: 'x'");
 }
 
+std::string place_in_project(std::string_view output) {
+  const ProgramError error = first_error_in(
+      output, {"main.cc", "main.py", "shop/main.py", "shop/consumer.py", "util/total.h",
+               "util/total.go", "src/main/java/bank/App.java", "src/main/java/shop/App.java"});
+  return fmt::format("{}:{}{}", error.file, error.line, error.is_of_syntax ? " syntax" : "");
+}
+
+TEST(FirstError, OfPythonIsInTheSubfolderThatItsPathNames) {
+  const std::string outer = "  File \"/w/main.py\", line 4, in <module>\n";
+  EXPECT_EQ(place_in_project(outer + "  File \"/w/shop/main.py\", line 2, in f\nKeyError: 1\n"),
+            "shop/main.py:2");
+  for (const char* library : {"/lib/kafka/consumer.py", "/v/site-packages/kafka/main.py"}) {
+    EXPECT_EQ(place_in_project(outer + "  File \"" + library + "\", line 9, in f\nKeyError: 1\n"),
+              "main.py:4");
+  }
+}
+
+TEST(FirstError, OfACompilerMayBeInASubfolder) {
+  EXPECT_EQ(place_in_project("In file included from main.cc:1:\nutil/total.h:3:29: error: no\n"),
+            "util/total.h:3 syntax");
+  EXPECT_EQ(place_in_project("./total.go:7:2: undefined: x\n"), "util/total.go:7 syntax");
+  EXPECT_EQ(place_in_project("[WARNING] /w/src/main/java/bank/App.java:[3,1] deprecated\n"
+                             "[ERROR] /w/src/main/java/shop/App.java:[12,5] cannot find symbol\n"),
+            "src/main/java/shop/App.java:12 syntax");
+}
+
+TEST(FirstError, OfJavaIsInTheFolderOfItsPackage) {
+  EXPECT_EQ(place_in_project("Exception in thread \"main\" java.lang.Error\n"
+                             "\tat org.library.App.run(App.java:7)\n"
+                             "\tat app//shop.App$Part.<init>(App.java:21)\n"),
+            "src/main/java/shop/App.java:21");
+}
+
 TEST(FirstError, IsNotGuessed) {
   EXPECT_EQ(error_told_in("usage\n--skip-on-error  Skip an error\n--version  Show the version.\n"),
             ":0 ");
