@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [forms, solutions, fuzzers, seeds, bugs, warnings, sanitizers]
+        part: [forms, solutions, fuzzers, seeds, bugs, warnings, sanitizers, apache]
     uses: ./.github/workflows/tests.yml
     with:
       name: ${{ matrix.part }}

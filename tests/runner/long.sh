@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $only, $pattern and $folder
 # ./lab test --long: what is too slow for CI. Each part has a function long_PART.
 
-long_parts=(forms solutions fuzzers seeds bugs warnings sanitizers)
+long_parts=(forms solutions fuzzers seeds bugs warnings sanitizers apache)
 
 run_long() {
   local part
@@ -72,4 +72,9 @@ run_all_sanitized() {
   simulate_new_seeds "$sanitized" 100
   heading "the suites in Python, on the sanitized broker"
   run_parallel_tests sanitized-pytest clients faults labs --ignore=faults/hostile_table_test.py
+}
+
+long_apache() {
+  build_or_stop distribution
+  run_apache_tests ${pattern:+-k "$pattern"}
 }

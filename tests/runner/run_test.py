@@ -30,6 +30,7 @@ class Project:
         self.script("bin/prometheus", "")
         self.script("bin/krb5kdc", "")
         self.script("tests/fuzz/run", "")
+        self.script("tests/apache/run", """echo "$*" >>apache-calls; echo '<testsuite/>' >"$2" """)
         self.script("bin/mvn", 'for last; do :; done; touch "${last#*=}/kafka.jar" "${last#*=}/classes.jsa"')
         # One process: starting four workers takes longer than all the rest.
         self.script(".lab/venv/bin/python", f'exec {sys.executable} "$@" -n 0')
@@ -365,6 +366,19 @@ def test_the_long_run_gives_each_fuzzer_five_minutes(project):
     project.script("tests/fuzz/run", 'echo "$KRAFTLAB_FUZZ_SECONDS" >seconds')
     assert project.run("--long", "--only", "fuzzers")[0] == 0
     assert int((project.root / "seconds").read_text()) == 300 * len(list(TESTS.glob("fuzz/*_fuzz.cc")))
+
+
+def test_ci_runs_some_of_apache_kafkas_tests_and_the_long_run_all_or_one_class(project):
+    for options in (["--all"], ["--long", "--only", "apache"], ["--long", "--only", "apache", "-k", "SomeTest"]):
+        project.run(*options)
+    calls = (project.root / "apache-calls").read_text().splitlines()
+    assert [call.split()[4:] for call in calls] == [["--ci"], [], ["-k", "SomeTest"]]
+
+
+@pytest.mark.parametrize(("status", "ci", "expected"), [(1, "", 1), (77, "", 0), (77, "true", 1)])
+def test_only_outside_ci_may_apache_kafkas_tests_be_unable_to_run(project, status, ci, expected):
+    project.script("tests/apache/run", f"exit {status}")
+    assert project.run("--long", "--only", "apache", CI=ci)[0] == expected
 
 
 def test_the_weekly_workflow_has_every_part():

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all, $long, $lab, $pattern and $folder
-# Builds the programs and runs the suites: ctest, the fuzzers, pytest.
+# Builds the programs and runs the suites: ctest, the fuzzers, pytest, Apache Kafka's tests.
 
 # The plain run leaves these out. Without optimization they take five times as long, so CI has only the scenarios.
 scenarios='^simulation\.Simulation\.'
@@ -71,6 +71,17 @@ run_fuzzers() {
     77) record skipped fuzzing "no clang here has libFuzzer and std::expected" ;;
     *) record failed fuzzing ;;
   esac
+}
+
+# run_apache_tests [OPTION...]: Apache Kafka's own integration tests.
+run_apache_tests() {
+  local report=$reports/apache.xml name="Apache Kafka's own tests" status
+  heading "$name"
+  KRAFTLAB_DIST=$build/kafka "$root/tests/apache/run" --report "$report" --logs "$reports/apache" "$@"
+  status=$?
+  if ((status == 77)); then record skipped "$name" "their jars could not be fetched, or there are no network namespaces"
+  else record_report "$status" "$report"
+  fi
 }
 
 # Returns 1 if the tests in Python cannot run.
@@ -203,5 +214,8 @@ run_suites() {
   if [[ fuzzing == *"$pattern"* ]]; then run_fuzzers; fi
   fetch_peers || return 0
   run_python_suites "${left_out[@]}"
-  if [[ -z $pattern ]] && ((!long)); then run_sanitized_selection; fi
+  if [[ -z $pattern ]] && ((!long)); then
+    run_apache_tests --ci
+    run_sanitized_selection
+  fi
 }

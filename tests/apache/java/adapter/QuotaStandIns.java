@@ -1,0 +1,81 @@
+package adapter;
+
+import static org.apache.kafka.common.quota.ClientQuotaEntity.CLIENT_ID;
+import static org.apache.kafka.common.quota.ClientQuotaEntity.IP;
+import static org.apache.kafka.common.quota.ClientQuotaEntity.USER;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import kafka.network.ConnectionQuotas;
+import kafka.server.ClientRequestQuotaManager;
+import kafka.server.QuotaFactory.QuotaManagers;
+import kafka.server.ReplicationQuotaManager;
+import org.apache.kafka.common.metrics.Quota;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.server.quota.ClientQuotaManager;
+import org.apache.kafka.server.quota.ControllerMutationQuotaManager;
+
+/** Stand-ins with which the tests wait until a node knows a quota. They read the node's metadata log. */
+public final class QuotaStandIns {
+  public static QuotaManagers managers(Node node) {
+    ReplicationQuotaManager replication = StandIn.of(ReplicationQuotaManager.class).build();
+    return new QuotaManagers(
+        manager(node, ClientQuotaManager.class, "consumer_byte_rate"),
+        manager(node, ClientQuotaManager.class, "producer_byte_rate"),
+        manager(node, ClientRequestQuotaManager.class, "request_percentage"),
+        manager(node, ControllerMutationQuotaManager.class, "controller_mutation_rate"),
+        replication, replication, replication, Optional.empty());
+  }
+
+  static ConnectionQuotas connectionQuotas(Node node) {
+    return StandIn.of(ConnectionQuotas.class).answers("connectionRateForIp", call -> {
+      String address = call.<InetAddress>getArgument(0).getHostAddress();
+      var entities = List.of(Map.of(IP, address), Collections.<String, String>singletonMap(IP, null));
+      return first(node, entities, "connection_creation_rate").map(Double::intValue).orElse(Integer.MAX_VALUE);
+    }).build();
+  }
+
+  private static <T> T manager(Node node, Class<T> type, String quota) {
+    return StandIn.of(type).answers("quota", call -> {
+      Object user = call.getArgument(0);
+      String name = user instanceof KafkaPrincipal principal ? principal.getName() : (String) user;
+      Optional<Double> limit = first(node, byPrecedence(name, call.getArgument(1)), quota);
+      return Quota.upperBound(limit.orElse((double) Long.MAX_VALUE));
+    }).build();
+  }
+
+  /** Returns the entities that apply to a client, the most specific first. The name null is the default entity. */
+  private static List<Map<String, String>> byPrecedence(String user, String clientId) {
+    var entities = new ArrayList<Map<String, String>>();
+    for (String userName : Arrays.asList(user, null)) {
+      for (String clientName : Arrays.asList(clientId, null)) {
+        var both = new HashMap<String, String>();
+        both.put(USER, userName);
+        both.put(CLIENT_ID, clientName);
+        entities.add(both);
+      }
+      entities.add(Collections.singletonMap(USER, userName));
+    }
+    entities.add(Collections.singletonMap(CLIENT_ID, clientId));
+    entities.add(Collections.singletonMap(CLIENT_ID, null));
+    return entities;
+  }
+
+  private static Optional<Double> first(Node node, List<Map<String, String>> entities, String quota) {
+    var stored = node.metadata().image().clientQuotas().entities();
+    return entities.stream()
+        .map(entity -> stored.get(new ClientQuotaEntity(entity)))
+        .filter(Objects::nonNull)
+        .map(image -> image.quotas().get(quota))
+        .filter(Objects::nonNull)
+        .findFirst();
+  }
+}
