@@ -201,6 +201,7 @@ void FetchSessions::finish(FetchContext& context) {
     const FetchResponse::PartitionData& data = item.data;
     const bool failed = data.error_code != 0;
     const bool news = failed || !data.records.empty() || data.diverging_epoch.epoch != -1 ||
+                      data.preferred_read_replica != -1 ||
                       data.high_watermark != entry->told_high_watermark ||
                       data.log_start_offset != entry->told_log_start_offset;
     // After an error the next answer without one is news again.

@@ -243,5 +243,18 @@ TEST_F(FetchSessionMemoryTest, ASessionThatOutgrowsTheBoundEndsWithAWholeAnswer)
   EXPECT_EQ(sessions.bytes(), 0u);
 }
 
+TEST_F(FetchSessionsTest, APreferredReplicaIsNamedEveryTime) {
+  FetchContext full = begin(request(0, 0, {0, 1}));
+  read(full, 5);
+  sessions.finish(full);
+  for (int32_t epoch = 1; epoch <= 2; ++epoch) {
+    FetchContext next = begin(request(full.session_id, epoch));
+    read(next, 5);
+    next.items[1].data.preferred_read_replica = 0;
+    sessions.finish(next);
+    EXPECT_EQ(partitions_of(next), "1");
+  }
+}
+
 }  // namespace
 }  // namespace kafka
