@@ -71,8 +71,10 @@ void create_on_demand(Node& node, const Caller* client, const CreatableTopic& to
 CreatableTopic auto_created_topic(const std::string& name, const BrokerConfig& config) {
   CreatableTopic topic;
   topic.name = name;
-  topic.num_partitions = -1;      // num.partitions
-  topic.replication_factor = -1;  // default.replication.factor
+  // With -1, the controller's value counts.
+  topic.num_partitions = config.is_set("num.partitions") ? config.num_partitions : -1;
+  topic.replication_factor = static_cast<int16_t>(
+      config.is_set("default.replication.factor") ? config.default_replication_factor : -1);
   if (name == offsets_topic) {
     topic.num_partitions = config.offsets_topic_num_partitions;
     topic.replication_factor = static_cast<int16_t>(config.offsets_topic_replication_factor);

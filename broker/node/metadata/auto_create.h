@@ -18,7 +18,8 @@ struct InternalTopic;
 
 // Asks the active controller for the topic with what the broker's configuration says about it:
 // partitions, replicas and configurations of its own for __consumer_offsets, __transaction_state and
-// __share_group_state, the defaults for any other. `done` runs when the topic is committed, or with
+// __share_group_state. Any other topic gets this broker's num.partitions and default.replication.factor
+// where they are set, and otherwise the controller's. `done` runs when the topic is committed, or with
 // the reason why it will not be; a topic that is there is not an error. Where the controller is
 // another node, the topic may come to this one's image a moment later. Who asks for a topic that is
 // asked for already waits for the same answer.

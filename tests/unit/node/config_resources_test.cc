@@ -80,10 +80,17 @@ TEST(AutoCreate, InternalTopicsHaveConfigurationsOfTheirOwn) {
   EXPECT_EQ(configs, (ConfigMap{{"cleanup.policy", "compact"},
                                 {"compression.type", "producer"},
                                 {"segment.bytes", "104857600"}}));
-  const auto other = auto_created_topic("orders", config);
-  EXPECT_EQ(other.num_partitions, -1);
-  EXPECT_EQ(other.replication_factor, -1);
-  EXPECT_TRUE(other.configs.empty());
+  EXPECT_TRUE(auto_created_topic("orders", config).configs.empty());
+}
+
+TEST(AutoCreate, WhatTheBrokerDoesNotSetIsLeftToTheController) {
+  const auto shape = [](const ConfigMap& settings) {
+    const auto topic = auto_created_topic("orders", node_config(settings));
+    return std::pair<int, int>(topic.num_partitions, topic.replication_factor);
+  };
+  EXPECT_EQ(shape({}), std::pair(-1, -1));
+  EXPECT_EQ(shape({{"num.partitions", "1"}}), std::pair(1, -1));
+  EXPECT_EQ(shape({{"default.replication.factor", "2"}}), std::pair(-1, 2));
 }
 
 }  // namespace
