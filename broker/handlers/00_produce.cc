@@ -257,7 +257,9 @@ Result<Partition*> next_partition(Node& node, const Request& request,
     return fail(planned.error, "");
   }
   if (production.transaction) {  // its error is that of every partition
-    TRY(production.access.check_topic(topic.name, topic.topic_id));
+    TRY(request.version() >= topic_ids_in_produce_since
+            ? production.access.check_topic(topic.topic_id)
+            : production.access.check(ResourceType::Topic, topic.name));
   }
   const int16_t acks = production.message->acks;
   if (acks < -1 || acks > 1) {
@@ -355,8 +357,8 @@ bool settle(Node& node, Production& production, const Uncommitted& wait, bool ex
   return expired || !committed || *committed;
 }
 
-// The quota counts all bytes sent, accepted or not. With acks=0 the client gets no throttle time,
-// but its next request still waits.
+// The quota counts all bytes sent, accepted or not. A response pauses the connection. If none
+// leaves now, the connection is paused here, because the next requests may have arrived already.
 void charge_producer(Node& node, const ReplyTo& to, Production& production) {
   const Caller* client = node.quotas().has(QuotaType::Produce) ? node.connection(to) : nullptr;
   if (client != nullptr) {
@@ -364,7 +366,7 @@ void charge_producer(Node& node, const ReplyTo& to, Production& production) {
         node.quotas().charge(QuotaType::Produce, quota_client(*client),
                              static_cast<double>(production.request_bytes), node.now_ms());
   }
-  if (production.message->acks == 0) {
+  if (production.message->acks == 0 || !production.waits.empty()) {
     node.throttle(to, production.response.throttle_time_ms);
   }
 }

@@ -235,6 +235,10 @@ def test_a_topic_that_may_not_be_deleted_stays_and_hides_its_name(same_answer):
     assert denials(same_answer("shop", "DeleteTopics", 5)) == [29]
 
 
+def test_the_zero_id_names_no_topic_to_deny(secured):
+    assert named(secured.ask(only(""), "Produce", 13, TopicId=NO_ID, Acks=1), "ErrorCode") == [100]  # UNKNOWN_TOPIC_ID
+
+
 def test_a_pattern_matches_only_topics_that_the_member_may_describe(secured):
     member = {"GroupId": "shop", "MemberId": "m", "InstanceId": None, "RackId": None, "ServerAssignor": None}
     member |= {

@@ -5,6 +5,7 @@ on how fast the machine is, but for what passes between a topic and the next one
 """
 
 import itertools
+import socket
 
 import pytest
 
@@ -16,8 +17,9 @@ from kafka.protocol.metadata import ApiVersionsRequest  # noqa: E402
 from kafka.protocol.producer import ProduceRequest  # noqa: E402
 from kafka.record import MemoryRecordsBuilder  # noqa: E402
 
-from support import nodes  # noqa: E402
-from support.clusters import wait_until  # noqa: E402
+from support import nodes, own_tools  # noqa: E402
+from support.cluster_metadata import metadata  # noqa: E402
+from support.clusters import Cluster, broker, combined, wait_until  # noqa: E402
 from support.wire import Wire  # noqa: E402
 
 THROTTLING_QUOTA_EXCEEDED = 89
@@ -63,13 +65,32 @@ def set_quota(node, name, limit, **entity):
     wait_until(lambda: throttle_of(node, canary) > 0, "the quotas hold")
 
 
-def produce(wire, size):
+def produce_request(size, acks=1):
     records = MemoryRecordsBuilder(magic=2, compression_type=0, batch_size=10**9)
     records.append(timestamp=None, key=None, value=b"x" * size)
     records.close()
     topic = ProduceRequest.TopicProduceData(name="t", partition_data=[
         ProduceRequest.TopicProduceData.PartitionProduceData(index=0, records=records.buffer())])
-    return wire.ask(ProduceRequest(transactional_id=None, acks=1, timeout_ms=30_000, topic_data=[topic]), 9)
+    return ProduceRequest(transactional_id=None, acks=acks, timeout_ms=30_000, topic_data=[topic])
+
+
+def produce(wire, size):
+    return wire.ask(produce_request(size), 9)
+
+
+def test_pipelined_writes_to_a_replicated_topic_are_held_back(either_kind, tmp_path):
+    with Cluster(tmp_path, {1: combined(either_kind), 2: broker(either_kind)}) as cluster:
+        wait_until(lambda: metadata(cluster.bootstrap).brokers == {1, 2}, "both brokers are unfenced")
+        own_tools.create_topic(cluster.bootstrap, "t", "--replica-assignment", "1:2")
+        set_quota(cluster[1], "producer_byte_rate", 1, client_id="eager")
+        wire = Wire(cluster[1], client_id="eager")
+        wire.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)  # the requests arrive together
+        for _ in range(3):
+            wire.send(produce_request(2_000, acks=-1), 9)
+        wire.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 0)
+        assert wire.receive().throttle_time_ms > 1_000_000
+        [appended] = produce(Wire(cluster[1]), 1).responses[0].partition_responses
+        assert appended.base_offset == 1
 
 
 @pytest.mark.parametrize("user", [{}, {"user": None}, {"user": "ANONYMOUS"}], ids=["client", "any-user", "user"])
