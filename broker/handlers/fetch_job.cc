@@ -62,7 +62,8 @@ Result<PartitionData> read_item(Node& node, const FetchJob& job, const FetchItem
   Result<PartitionData> read = job.follower
                                    ? partition->read_as_follower(fetch, follower, node.now_ms())
                                    : partition->read(fetch);
-  if (!read && read.error().code == ErrorCode::KafkaStorageError) {
+  if (!read && (read.error().code == ErrorCode::KafkaStorageError ||
+                read.error().code == ErrorCode::CorruptMessage)) {
     log_error("kafka.server.ReplicaManager", "Cannot read {}: {}", to_string(partition->name()),
               read.error().message);
   }
@@ -168,6 +169,7 @@ void read_next(Node& node, FetchJob& job, FetchItem& item, ReadState& state) {
     if (const auto replica = better_replica(node, job, item)) {
       item.data.preferred_read_replica = *replica;
       read->records = {};
+      read->aborted.clear();
       state.answer_now = true;
     }
   }

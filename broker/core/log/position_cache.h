@@ -2,7 +2,7 @@
 //
 // A consumer at the end of the log asks for the offset that was the log end a moment ago. A
 // follower asks for one close to it. Both are the first offset of a recent append. So the most
-// frequent fetches need neither the index nor a batch header.
+// frequent fetches need neither the index nor a walk over batch headers.
 #pragma once
 
 #include <array>

@@ -1,7 +1,8 @@
 // Log: reading ranges of segment files.
 //
 //   find the segment (bisect in memory) -> find the position (tail cache, or index and a walk over
-//   a few headers) -> bound it by max_offset, max_bytes -> a FileSlice; no record is copied
+//   a few headers) -> check the first header -> bound the range by max_offset and max_bytes -> a
+//   FileSlice; no record is copied
 #include <algorithm>
 
 #include "broker/base/check.h"
@@ -74,18 +75,22 @@ Result<LogRead> Log::read_segment(size_t index, int64_t position, int32_t max_by
     read.segment_base = segment.base_offset();
     return read;
   }
-  if (length < end - position) {
-    const auto first = TRY(segment.batch_at(position));
-    CHECK(first.has_value(), "{}: no batch at {}", segment.path(".log"), position);
-    if (first->size > length) {
-      if (!min_one_batch) {
-        return read;
-      }
-      length = std::min(first->size, end - position);
-    }
-  }
-  if (length <= 0) {
+  if (position >= end) {
     return read;
+  }
+  // No reader can get past a damaged header, so it gets CORRUPT_MESSAGE in place of those bytes.
+  const auto first = TRY(segment.batch_at(position));
+  CHECK(first.has_value(), "{}: no batch at {}", segment.path(".log"), position);
+  if (first->end() > segment.size()) {
+    return fail(ErrorCode::CorruptMessage,
+                fmt::format("{}: the batch at position {} reaches beyond the end at {}",
+                            segment.path(".log"), position, segment.size()));
+  }
+  if (first->size > length) {
+    if (!min_one_batch) {
+      return read;
+    }
+    length = std::min(first->size, end - position);
   }
   auto file = TRY(segment.file());
   read.records = TRY(file->slice(position, static_cast<int32_t>(length)));

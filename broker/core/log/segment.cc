@@ -129,8 +129,12 @@ Result<std::optional<BatchSummary>> Segment::batch_at(int64_t position) {
   auto opened = TRY(file());
   std::array<uint8_t, batch::header_bytes> header;
   const auto read = TRY(opened->read_at(position, header));
-  const auto view = TRY(BatchView::of_header(std::span<const uint8_t>(header).first(read)));
-  return BatchSummary::of({view, position});
+  const auto view = BatchView::of_header(std::span<const uint8_t>(header).first(read));
+  if (!view) {
+    return fail(view.error().code, fmt::format("{}: at position {}: {}", opened->path(), position,
+                                               view.error().message));
+  }
+  return BatchSummary::of({*view, position});
 }
 
 Result<std::optional<BatchSummary>> Segment::first_batch() {

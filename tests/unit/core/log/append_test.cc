@@ -222,7 +222,7 @@ TEST_F(AppendTest, AChangedConfigurationCountsAtOnce) {
   EXPECT_EQ(log_->segment_count(), 2u);
 }
 
-TEST_F(AppendTest, ReadingAtTheTailNeedsNoReadOfTheDisk) {
+TEST_F(AppendTest, ReadingAtTheTailReadsOnlyTheFirstHeader) {
   create();
   for (int i = 0; i < 1000; ++i) {
     append(make_batch({.value_bytes = 1000}));
@@ -234,7 +234,7 @@ TEST_F(AppendTest, ReadingAtTheTailNeedsNoReadOfTheDisk) {
     EXPECT_GT(value_of(log_->read(offset, 1 << 20, log_->log_end_offset(), true)).records.length,
               0);
   }
-  EXPECT_EQ(files_.count(FileOperation::Read), reads);
+  EXPECT_EQ(files_.count(FileOperation::Read), reads + 8);
 }
 
 }  // namespace

@@ -205,5 +205,24 @@ TEST_F(LookupTest, ASequentialReaderNeedsFewReadsPerFetch) {
   EXPECT_LE(files_.count(FileOperation::Read) - before, fetches * 12);
 }
 
+TEST_F(LookupTest, ABatchWhoseLengthIsDamagedIsNotServed) {
+  create();
+  const Bytes batch = make_batch({});
+  for (int i = 0; i < 3; ++i) {
+    append(batch);
+  }
+  const auto damaged = value_of(files_.open(file(0, ".log"), OpenMode::Existing));
+  for (int64_t offset = 0; offset < 3; ++offset) {
+    const int64_t position = offset * std::ssize(batch);
+    for (const Bytes& length : {Bytes{0, 0, 0, 0}, Bytes{0xff, 0, 0, 0}, Bytes{0, 1, 0, 0}}) {
+      value_of(damaged->write_at(position + 8, length));
+      const auto read = log_->read(offset, 1 << 20, 3, true);
+      ASSERT_FALSE(read) << offset;
+      EXPECT_EQ(read.error().code, ErrorCode::CorruptMessage);
+      EXPECT_TRUE(read.error().message.starts_with(file(0, ".log"))) << read.error().message;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace kafka
