@@ -56,8 +56,11 @@ Storage& Node::storage() {
   return parts_->storage;
 }
 void Node::clean_up(Partition& partition) {
-  Storage::apply_retention(partition, parts_->now_ms);
-  parts_->log_cleaner->look_at(partition);
+  if (partition.log().config().compact) {
+    parts_->log_cleaner->look_at(partition);
+  } else {
+    Storage::apply_retention(partition, parts_->now_ms);
+  }
 }
 Files& Node::files() {
   return parts_->files;

@@ -56,6 +56,9 @@ void LogCleaner::reconfigure() {
 
 void LogCleaner::end_round(int64_t delay_ms) {
   if (std::exchange(is_out_of_turn_, false)) {
+    if (Partition* partition = replicas_.find(current_.topic_id, current_.partition)) {
+      Storage::apply_retention(*partition, now_ms_);
+    }
     look_after(std::max<int64_t>(next_look_ms_ - now_ms_, 0));
     return;
   }
@@ -70,11 +73,16 @@ void LogCleaner::look_after(int64_t delay_ms) {
 }
 
 void LogCleaner::look_at(Partition& partition) {
+  if (!started_with_ || stopped_) {
+    return;
+  }
   Candidate own;
-  if (is_waiting_ && !stopped_ && config_.log_cleaner_threads > 0) {
+  if (config_.log_cleaner_threads > 0) {
     consider(partition, own);
   }
-  if (own.partition != nullptr && timer_) {
+  if (own.partition == nullptr) {
+    Storage::apply_retention(partition, now_ms_);
+  } else if (is_waiting_ && timer_) {
     timers_.cancel(*timer_);
     is_out_of_turn_ = true;
     clean(partition);
@@ -146,6 +154,7 @@ Result<DirtyPart> LogCleaner::find_due(Partition& partition) {
 
 Result<> LogCleaner::begin(Partition& partition) {
   Log& log = partition.log();
+  current_ = partition.key();
   const auto part = TRY(find_due(partition));
   const CleaningSettings settings{
       .key_map_bytes_max = config_.log_cleaner_dedupe_buffer_size,
@@ -156,7 +165,6 @@ Result<> LogCleaner::begin(Partition& partition) {
           std::clamp<double>(config_.log_cleaner_io_max_bytes_per_second / pieces_per_second_min,
                              portion_bytes_min, CleaningSettings::piece_bytes_max)),
       .seed = {random_.next(), random_.next()}};
-  current_ = partition.key();
   began_ms_ = now_ms_;
   moved_bytes_ = 0;
   return Cleaning::begin(log, part, settings, now_ms_);

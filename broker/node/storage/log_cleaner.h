@@ -54,7 +54,8 @@ class LogCleaner {
   void start();
   // As in Apache Kafka, the cleaner starts again if one of its settings has changed.
   void reconfigure();
-  // Interrupts the wait for the next look, for this log alone. A cleaner at work ignores it.
+  // Does now, for this log alone, what the next look would do: compaction if it is due, and then
+  // retention. A disabled cleaner does nothing, and a cleaner at work begins no second compaction.
   void look_at(Partition& partition);
   int64_t idle_ms() const { return idle_ms_; }  // when there was last nothing to compact
   void stop() { stopped_ = true; }  // Log::close() removes the files of what is under way

@@ -6,7 +6,10 @@
 #include "protocol/api/08_offset_commit.h"
 #include "protocol/api/09_offset_fetch.h"
 #include "protocol/api/10_find_coordinator.h"
+#include "broker/base/cleanup_client.h"
+#include "protocol/api/02_list_offsets.h"
 #include "tests/unit/node/log_cleaner_fixture.h"
+#include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/node_fixture.h"
 
 namespace kafka {
@@ -191,6 +194,62 @@ TEST_F(CompactedOffsetsTest, CommittedOffsetsStaySmall) {
   } while (fetched.error_code == static_cast<int16_t>(ErrorCode::CoordinatorLoadInProgress) ||
            fetched.error_code == static_cast<int16_t>(ErrorCode::NotCoordinator));
   EXPECT_EQ(fetched.topics.at(0).partitions.at(0).committed_offset, offset - 1);
+}
+
+std::shared_ptr<const LogConfig> compacted_and_limited_to(int64_t bytes) {
+  LogConfig config{.delete_old = true, .compact = true, .min_cleanable_dirty_ratio = 0.2};
+  config.retention_bytes = bytes;
+  return std::make_shared<const LogConfig>(config);
+}
+
+TEST_F(LogCleanerTest, ALookOutOfTurnCompactsBeforeItAppliesRetention) {
+  const auto broker = start_cleaning(2);
+  broker->cleaner().start();
+  broker->run_for(10);
+  for (const int32_t index : {0, 1}) {
+    broker->log(index).set_config(compacted_and_limited_to(index == 0 ? 1'000 : 0));
+    broker->fill(index, 100);
+    broker->fill(index, 100);
+    broker->cleaner().look_at(broker->partition(index));
+    broker->run_for(1'000);
+  }
+  EXPECT_EQ(broker->log(0).cleaned_to(), 200);
+  EXPECT_EQ(broker->log(0).log_start_offset(), 0);
+  EXPECT_EQ(broker->log(1).log_start_offset(), 200);
+}
+
+class CleanupClientTest : public NodeTest {
+ protected:
+  int64_t log_start_after_cleanup(const std::string& topic, const std::string& policy) {
+    create_topic(topic, 1, {{"cleanup.policy", policy}, {"retention.bytes", "0"}});
+    TestClient client = connect();
+    const Bytes batch = keyed_batch();
+    const auto produced = client.ask<ProduceResponse>(produce_request(topic, batch), 9);
+    EXPECT_EQ(produced.responses.at(0).partition_responses.at(0).error_code, 0);
+    ListOffsetsRequest request;
+    request.replica_id = -1;
+    request.topics = {{topic, {{0, -1, -2}}}};
+    client.send(request, 7, std::string(cleanup_client_id));
+    return client.receive<ListOffsetsResponse>(7).value().topics.at(0).partitions.at(0).offset;
+  }
+
+ private:
+  static Bytes keyed_batch() {
+    BatchBuilder builder;
+    builder.add(1, bytes_of("key"), bytes_of("value"));
+    return builder.build();
+  }
+};
+
+TEST_F(CleanupClientTest, WithoutACleanerItLeavesCompactedLogsAlone) {
+  ASSERT_NO_FATAL_FAILURE(start({{"log.cleaner.enable", "false"}}));
+  EXPECT_EQ(log_start_after_cleanup("events", "delete"), 1);
+  EXPECT_EQ(log_start_after_cleanup("table", "compact,delete"), 0);
+}
+
+TEST_F(CleanupClientTest, WithACleanerItAppliesRetentionToCompactedLogs) {
+  ASSERT_NO_FATAL_FAILURE(start());
+  EXPECT_EQ(log_start_after_cleanup("table", "compact,delete"), 1);
 }
 
 }  // namespace
