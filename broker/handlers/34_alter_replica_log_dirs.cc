@@ -18,6 +18,7 @@
 
 #include "broker/base/loggers.h"
 #include "broker/core/controller/image.h"
+#include "broker/core/log/log_directory.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
@@ -44,6 +45,9 @@ Result<Storage::Directory*> usable_directory(Node& node, const std::string& path
 }
 
 Result<> alter_directory(Node& node, const TopicPartition& name, const std::string& path) {
+  if (!future_directory_name(to_string(name), {})) {
+    return fail(ErrorCode::InvalidTopicException, "The topic name is too long.");
+  }
   const auto directory = TRY(usable_directory(node, path));
   if (Partition* partition = node.replicas().find(name.topic, name.partition)) {
     return node.directory_moves().move(*partition, *directory);

@@ -183,5 +183,14 @@ TEST_F(AlterReplicaLogDirsTest, ATopicIsDeletedInTheMiddleOfAMove) {
   }));
 }
 
+TEST_F(AlterReplicaLogDirsTest, ATooLongNameIsRefusedBeforeTheDirectoryIsLookedFor) {
+  ASSERT_NO_FATAL_FAILURE(start_with_two());
+  const std::string topic(249, 'a');
+  create_topic(topic);
+  for (const std::string& directory : {first_, second_, folder_ + "/unknown"}) {
+    EXPECT_EQ(move(topic, 0, directory), ErrorCode::InvalidTopicException) << directory;
+  }
+}
+
 }  // namespace
 }  // namespace kafka
