@@ -18,6 +18,7 @@
 #include <system_error>
 
 #include "broker/base/check.h"
+#include "broker/io/busy_paths.h"
 #include "broker/io/disk_thread.h"
 
 namespace kafka {
@@ -94,6 +95,7 @@ struct Descriptor {
     budget->on_file_opened();
   }
   ~Descriptor() {
+    const auto lock = lock_descriptors();
     ::close(fd);
     budget->on_file_closed();
   }
@@ -116,7 +118,11 @@ class PosixSync final : public PendingSync {
         directory_(directory) {}
 
   Result<> run() override {
-    const std::shared_ptr<Descriptor> descriptor = descriptor_ ? std::move(descriptor_) : reopen();
+    std::shared_ptr<Descriptor> descriptor = std::move(descriptor_);  // closed after the lock ends
+    const auto lock = lock_descriptors();
+    if (!descriptor) {
+      descriptor = reopen();
+    }
     if (!descriptor) {  // what was deleted meanwhile need not be durable
       return errno == ENOENT ? Result<>{} : storage_error("open", path_, errno);
     }
@@ -200,6 +206,7 @@ class PosixWriter final : public FileWriter {
       : descriptor_(std::move(descriptor)), path_(std::move(path)) {}
 
   Result<> write_at(int64_t position, std::span<const uint8_t> bytes) override {
+    const auto lock = lock_descriptors();
     return write_fully(descriptor_->fd, position, {&bytes, 1})
                ? Result<>{}
                : storage_error("write", path_, descriptor_->error());
@@ -428,8 +435,8 @@ Result<> PosixFiles::make_directory(const std::string& path) {
 }
 
 Result<> PosixFiles::rename(const std::string& from, const std::string& to) {
-  return ::rename(from.c_str(), to.c_str()) == 0 ? Result<>{}
-                                                 : failed("rename", from + " to " + to, errno);
+  const int error = change_busy_path(from, to, [&] { return ::rename(from.c_str(), to.c_str()); });
+  return error == 0 ? Result<>{} : failed("rename", from + " to " + to, error);
 }
 
 Result<> PosixFiles::make_read_only(const std::string& path) {
@@ -457,8 +464,8 @@ int PosixFiles::hold_space_of(const std::string& path) const {
 Result<> PosixFiles::remove(const std::string& path) {
   const int fd = hold_space_of(path);
   auto held = fd < 0 ? nullptr : std::make_shared<Descriptor>(descriptors_, fd);
-  if (std::remove(path.c_str()) != 0) {
-    return failed("remove", path, errno);
+  if (const int error = change_busy_path(path, "", [&] { return std::remove(path.c_str()); })) {
+    return failed("remove", path, error);
   }
   if (held) {
     ++unfreed_files_;
@@ -505,6 +512,7 @@ Result<std::unique_ptr<FileLock>> PosixFiles::lock(const std::string& path) {
 
 Result<size_t> PosixFiles::read_slice(const FileSlice& slice, std::span<uint8_t> out) {
   const size_t length = std::min(out.size(), static_cast<size_t>(slice.length));
+  const auto lock = lock_descriptors();
   const auto read = read_fully(slice.fd, slice.position, out.first(length));
   return read ? Result<size_t>(*read) : storage_error("read", "a file slice", errno);
 }

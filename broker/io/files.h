@@ -12,6 +12,8 @@
 // Removing a name is quick. Freeing the file's pages and blocks takes milliseconds, and the kernel does
 // that when the last descriptor is closed. So remove() can leave a descriptor to another thread.
 //
+// If the drive refuses to rename or remove what is open, busy_paths.h closes the shared descriptors.
+//
 // Use it only on the core thread. Exceptions: using a PendingSync or a FileWriter, reading a slice,
 // and closing a descriptor with its last owner.
 #pragma once

@@ -47,6 +47,19 @@ Result<> SimFiles::attempt(FileOperation operation, const std::string& path, Thr
   return {};
 }
 
+Result<> SimFiles::check_closed(std::string_view operation, const std::string& path) const {
+  const std::string inside = path + '/';
+  for (auto at = nodes_.lower_bound(path);
+       refuses_open_files_ && at != nodes_.end() && at->first.starts_with(path); ++at) {
+    if (at->second->open_files > 0 && (at->first == path || at->first.starts_with(inside))) {
+      auto refused = error(operation, path, fmt::format("Permission denied: {} is open", at->first));
+      note_failure(path, refused.error(), Cause::Broken);
+      return refused;
+    }
+  }
+  return {};
+}
+
 int64_t SimFiles::count(FileOperation operation) const {
   const auto found = counts_.find(operation);
   return found == counts_.end() ? 0 : found->second;
@@ -78,6 +91,7 @@ void SimFiles::power_loss(Random& random) {
     // A copy: Files of the life before must not write to what the next life reads.
     node = std::make_shared<Node>(*node);
     node->durable = node->bytes;
+    node->open_files = 0;
   }
   durable_nodes_ = nodes_;
 }

@@ -52,8 +52,12 @@ class SimLock final : public FileLock {
 
 class SimFile final : public File {
  public:
-  SimFile(SimFiles& files, std::string path, SimFiles::NodePtr node)
-      : files_(files), path_(std::move(path)), node_(std::move(node)) {}
+  SimFile(SimFiles& files, std::string path, SimFiles::NodePtr node,
+          SimFiles::Thread thread = SimFiles::Thread::Core)
+      : files_(files), path_(std::move(path)), node_(std::move(node)), thread_(thread) {
+    count_as_open(1);
+  }
+  ~SimFile() override { count_as_open(-1); }
 
   const std::string& path() const override { return path_; }
 
@@ -106,9 +110,8 @@ class SimFile final : public File {
 
   Result<std::unique_ptr<FileWriter>> prepare_writes() override {
     auto found = TRY(node());
-    auto same = std::make_unique<SimFile>(files_, path_, std::move(found));
-    same->thread_ = SimFiles::Thread::Other;
-    return std::make_unique<SimWriter>(std::move(same));
+    return std::make_unique<SimWriter>(
+        std::make_unique<SimFile>(files_, path_, std::move(found), SimFiles::Thread::Other));
   }
 
   Result<> truncate(int64_t size) override {
@@ -142,14 +145,21 @@ class SimFile final : public File {
     if (!node_) {
       auto found = TRY(files_.find("open", path_));
       node_ = found;
+      count_as_open(1);
     }
     return node_;
+  }
+
+  void count_as_open(int change) {
+    if (node_ && thread_ == SimFiles::Thread::Core) {
+      node_->open_files += change;
+    }
   }
 
   SimFiles& files_;
   std::string path_;
   SimFiles::NodePtr node_;
-  SimFiles::Thread thread_ = SimFiles::Thread::Core;
+  SimFiles::Thread thread_;
 };
 
 Result<SimFiles::NodePtr> SimFiles::find(std::string_view operation,
@@ -286,6 +296,8 @@ Result<> SimFiles::make_directory(const std::string& path) {
 Result<> SimFiles::rename(const std::string& from, const std::string& to) {
   TRY(attempt(FileOperation::Rename, from));
   auto found = TRY(find("rename", from));
+  TRY(check_closed("rename", from));
+  TRY(check_closed("replace", to));
   change_names({from, to, found});
   return {};
 }
@@ -304,6 +316,7 @@ Result<> SimFiles::set_modified(const std::string& path, int64_t wall_ms) {
 Result<> SimFiles::remove(const std::string& path) {
   TRY(attempt(FileOperation::Remove, path));
   auto found = TRY(find("remove", path));
+  TRY(check_closed("remove", path));
   if (found->is_directory && !paths_under(path).empty()) {
     return SimFiles::error("remove", path, "Directory not empty");
   }

@@ -14,6 +14,9 @@
 //   bit rot      flip_bit(path, position)
 //   other hands  cut(path, size), exchange(path, path), and remove as anybody does it
 //
+// Like a Windows drive, it refuses to rename, replace or remove a File that is open, or a directory
+// that has one. Slices, syncs and writers do not count: PosixFiles closes those (io/busy_paths.h).
+//
 // A FileSlice of this class has fd -1 and is read with Files::read_slice only.
 #pragma once
 
@@ -56,6 +59,8 @@ class SimFiles final : public Files {
   void before_each(std::function<void(FileOperation)> hook) { before_each_ = std::move(hook); }
 
   void has_descriptor(std::function<bool()> hook) { has_descriptor_ = std::move(hook); }
+  // As on Linux: for a test that renames or removes the files of an open log.
+  void allow_changing_open_files() { refuses_open_files_ = false; }
 
   // -- What a test looks at --
   int64_t refused_writes() const { return refused_writes_; }  // since space_left()
@@ -89,6 +94,7 @@ class SimFiles final : public Files {
     Bytes durable = {};  // what survives a power loss for sure
     int64_t modified_ms = 0;
     bool locked = false;
+    int open_files = 0;
   };
   using NodePtr = std::shared_ptr<Node>;
   using Tree = std::map<std::string, NodePtr>;  // by full path
@@ -109,6 +115,7 @@ class SimFiles final : public Files {
   enum class Thread { Core, Other };
   // Counts the operation; the error it must end with, if there is one.
   Result<> attempt(FileOperation operation, const std::string& path, Thread thread = Thread::Core);
+  Result<> check_closed(std::string_view operation, const std::string& path) const;
   static void apply(Tree& tree, const NameChange& change);
   void change_names(NameChange change);
   Result<NodePtr> find(std::string_view operation, const std::string& path) const;
@@ -124,6 +131,7 @@ class SimFiles final : public Files {
   std::string elsewhere_;
   int64_t refused_writes_ = 0;
   std::function<bool()> has_descriptor_;
+  bool refuses_open_files_ = true;
   int64_t now_ms_ = 0;
 };
 

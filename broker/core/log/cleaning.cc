@@ -54,6 +54,7 @@ void Log::stop_cleaning() {
 // What cannot be removed now is removed by the next start.
 void Cleaning::remove_files() {
   if (cleaned_ != nullptr && !log_.broken()) {
+    cleaned_->forget_files();
     for (const std::string_view suffix :
          {log_suffix, index_suffix, time_index_suffix, transaction_index_suffix}) {
       const std::string path = cleaned_->path(suffix);

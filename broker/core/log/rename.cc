@@ -13,12 +13,12 @@ namespace kafka {
 Result<> Log::rename_directory(const std::string& name) {
   stop_cleaning();
   const std::string to = directory_.substr(0, directory_.rfind('/') + 1) + name;
+  for (const auto& segment : segments_) {
+    segment->forget_files();  // a Windows drive renames no directory that has an open file
+  }
   TRY(files_.rename(directory_, to));
   directory_ = to;
   parent_unsynced_ = true;
-  for (const auto& segment : segments_) {
-    segment->forget_files();
-  }
   return {};
 }
 

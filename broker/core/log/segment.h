@@ -131,7 +131,7 @@ class Segment {
   Result<> prepare_syncs(bool with_indexes, std::vector<std::unique_ptr<PendingSync>>& syncs);
   // Gives all files another ending (a constant of file_names.h); returns the new paths.
   Result<std::vector<std::string>> rename_files(std::string_view ending);
-  void forget_files() { loaded_.reset(); }  // the directory has a new name
+  void forget_files() { loaded_.reset(); }  // closes them; the next use opens them again
 
  private:
   struct Loaded {  // files, indexes and the facts about the tail

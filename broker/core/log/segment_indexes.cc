@@ -228,6 +228,7 @@ Result<> Segment::prepare_syncs(bool with_indexes,
 }
 
 Result<std::vector<std::string>> Segment::rename_files(std::string_view ending) {
+  forget_files();
   std::vector<std::string> paths;
   for (const std::string_view suffix :
        {log_suffix, index_suffix, time_index_suffix, transaction_index_suffix}) {
@@ -241,7 +242,6 @@ Result<std::vector<std::string>> Segment::rename_files(std::string_view ending) 
     }
   }
   ending_ = ending;
-  loaded_.reset();
   return paths;
 }
 

@@ -218,8 +218,9 @@ Result<> MetadataLog::write_snapshot_chunk(const SnapshotId& id, int64_t positio
 // The name first, then the log: after a crash in between, join_log_and_snapshot() drops the log.
 Result<> MetadataLog::install_snapshot(const SnapshotId& id) {
   const std::string name = path(snapshot_file_name(id));
-  const auto file = TRY(files_.open(name + ".part", OpenMode::Existing));
+  auto file = TRY(files_.open(name + ".part", OpenMode::Existing));
   TRY(file->sync());
+  file.reset();
   TRY(files_.rename(name + ".part", name));
   TRY(files_.sync_directory(directory_));
   TRY(files_.make_read_only(name));

@@ -59,6 +59,7 @@ TEST_F(CleanedLogTest, ACrashBeforeTheCheckpointMakesNoGapALoss) {
 }
 
 TEST_F(CleanedLogTest, ASegmentThatIsLostAboveTheCleanedPartIsNoticed) {
+  files_.allow_changing_open_files();
   fill_with_one_key();
   clean();
   for (int i = 0; i < 2; ++i) {

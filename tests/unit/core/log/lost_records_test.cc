@@ -68,6 +68,7 @@ class LostRecordsTest : public LogTest {
   void remove_segment(int64_t base_offset) {
     for (const std::string& path : files_.paths_under(directory)) {
       if (path.starts_with(file(base_offset, "."))) {
+        files_.allow_changing_open_files();
         value_of(files_.remove(path));
       }
     }
@@ -154,6 +155,7 @@ TEST_F(LostRecordsTest, ALogWithoutItsLastSegmentsGoesOnBehindThem) {
 }
 
 TEST_F(LostRecordsTest, AnEmptiedOrVanishedDirectoryGoesOnBehindWhatItHad) {
+  files_.allow_changing_open_files();
   create();
   append_records(9);
   checkpoint();

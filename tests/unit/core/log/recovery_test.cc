@@ -328,6 +328,7 @@ TEST_F(RecoveryTest, PreallocatedIndexesOfZerosAreCutToTheirEntries) {
 }
 
 TEST_F(RecoveryTest, MissingIndexesAreMadeAnew) {
+  files_.allow_changing_open_files();
   config_->segment_bytes = 20'000;
   create();
   append_some(1000);

@@ -265,6 +265,7 @@ TEST_F(TransactionsTest, AMarkerWhoseEntryIsRefusedIsTakenBack) {
 }
 
 TEST_F(TransactionsTest, TheIndexIsMadeAnewFromTheBatchesAfterAnUncleanStop) {
+  files_.allow_changing_open_files();
   create();
   write(ann);
   write(bob);
@@ -388,6 +389,7 @@ TEST_P(TransactionsModel, ACleanStopSyncsWhatADroppedFlushHadTakenOn) {
 
 // No later flush looks below the recovery point.
 TEST_P(TransactionsModel, AnIndexThatIsRebuiltBelowTheRecoveryPointIsDurable) {
+  files_.allow_changing_open_files();
   SeededRandom random(GetParam());
   create();
   write(ann);

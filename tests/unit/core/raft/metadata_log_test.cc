@@ -75,6 +75,7 @@ TEST_F(TwoSnapshots, ALongerLogThatDivergedFromTheNewestOneIsDropped) {
   EXPECT_EQ(log_->end_offset(), 5);
   ASSERT_TRUE(log_->write_snapshot({4, 2}, Bytes(1000)));
   ASSERT_TRUE(log_->close());
+  log_.reset();
   open();
   EXPECT_EQ(log_->end_offset(), 4);
   EXPECT_EQ(log_->snapshots(), (std::vector<SnapshotId>{{4, 2}}));
