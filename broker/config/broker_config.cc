@@ -12,6 +12,7 @@
 #include "broker/config/legacy.h"
 #include "broker/config/missing.h"
 #include "broker/config/property_names.h"
+#include "broker/config/split_entries.h"
 
 namespace kafka {
 namespace {
@@ -207,7 +208,8 @@ struct BrokerConfigReader {
 
   // host:count pairs.
   Result<> read_overrides() {
-    for (const std::string& entry : split_list(*config.text("max.connections.per.ip.overrides"))) {
+    for (const std::string& entry :
+         split_entries(*config.text("max.connections.per.ip.overrides"))) {
       size_t colon = entry.rfind(':');
       const std::string_view pair = entry;
       const std::string_view count = colon == pair.npos ? "" : trim(pair.substr(colon + 1));

@@ -314,6 +314,12 @@ Result<> check_advertised_subset(const BrokerConfig& config) {
       join_with(",", advertised), join_with(",", defined)));
 }
 
+bool has_small_dedupe_buffer(const BrokerConfig& config) {
+  constexpr int64_t mebibyte = 1 << 20;
+  return config.log_cleaner_threads > 0 &&
+         config.log_cleaner_dedupe_buffer_size / config.log_cleaner_threads <= mebibyte;
+}
+
 std::vector<std::string> broker_config_warnings(const BrokerConfig& config) {
   std::vector<std::string> warnings;
   if (const Result<> subset = check_advertised_subset(config); !subset) {
@@ -350,6 +356,12 @@ std::vector<std::string> broker_config_warnings(const BrokerConfig& config) {
         "share.coordinator.state.topic.compression.codec={} names no codec, so the broker does not "
         "compress. Set 0 for none, 1 for gzip, 2 for snappy, 3 for lz4 or 4 for zstd",
         config.share_coordinator_state_topic_compression_codec));
+  }
+  if (has_small_dedupe_buffer(config)) {
+    warnings.push_back(fmt::format(
+        "log.cleaner.dedupe.buffer.size={} should be more than 1 MiB for each of "
+        "log.cleaner.threads={}. Apache Kafka would not start",
+        config.log_cleaner_dedupe_buffer_size, config.log_cleaner_threads));
   }
   if (config.is_set("metric.reporters")) {
     warnings.push_back("metric.reporters has no effect: it names Java classes.");

@@ -16,6 +16,9 @@ Result<> check_broker_config(const BrokerConfig& config);
 // released versions accept such a file.
 Result<> check_advertised_subset(const BrokerConfig& config);
 
+// Apache Kafka refuses 1 MiB or less for each cleaner thread. At startup this is only a warning, too.
+bool has_small_dedupe_buffer(const BrokerConfig& config);
+
 // What Apache Kafka does and this broker does not yet, where going on would mislead.
 Result<> check_supported(const BrokerConfig& config);
 

@@ -71,7 +71,7 @@ constexpr std::string_view client_attributes[] = {
 bool is_client_pattern(std::string_view pattern) {
   size_t equals = pattern.find('=');
   if (equals == std::string_view::npos ||
-      std::ranges::find(client_attributes, pattern.substr(0, equals)) ==
+      std::ranges::find(client_attributes, trim(pattern.substr(0, equals))) ==
           std::end(client_attributes)) {
     return false;
   }
@@ -223,9 +223,10 @@ Result<> check_reconfiguration(const BrokerConfig& before, const BrokerConfig& a
       reporters != find_broker_config("metric.reporters")->default_value) {
     return refuse("metric.reporters names Java classes, which this broker cannot load");
   }
-  constexpr int64_t dedupe_bytes_min = 1 << 20;
-  if (after.log_cleaner_threads > 0 &&
-      after.log_cleaner_dedupe_buffer_size / after.log_cleaner_threads < dedupe_bytes_min) {
+  const auto buffer_of = [](const BrokerConfig& config) {
+    return std::pair(config.log_cleaner_dedupe_buffer_size, config.log_cleaner_threads);
+  };
+  if (buffer_of(after) != buffer_of(before) && has_small_dedupe_buffer(after)) {
     return refuse("log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.");
   }
   return check_thread_counts(before, after);

@@ -128,12 +128,14 @@ bool is_number(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-// *, nothing, or partition:broker pairs.
+// *, nothing, or partition:broker pairs. Empty entries do not count.
 bool is_replica_list(std::string_view text) {
-  if (text == "*") {
+  std::vector<std::string> entries = split_list(text);
+  std::erase(entries, "");
+  if (entries.size() == 1 && entries.front() == "*") {
     return true;
   }
-  return std::ranges::all_of(split_list(text), [](std::string_view pair) {
+  return std::ranges::all_of(entries, [](std::string_view pair) {
     size_t colon = pair.find(':');
     return colon != std::string_view::npos && is_number(pair.substr(0, colon)) &&
            is_number(pair.substr(colon + 1));

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "broker/base/text.h"
+#include "broker/config/split_entries.h"
 
 namespace kafka {
 namespace {
@@ -38,6 +39,14 @@ std::optional<HostPort> parse_host_port(std::string_view text) {
     return std::nullopt;
   }
   return HostPort{std::string(host), *port};
+}
+
+// A controller's address may be copied from its listener. The name before :// means nothing.
+std::optional<HostPort> parse_controller_address(std::string_view text) {
+  constexpr std::string_view separator = "://";
+  const size_t found = text.find(separator);
+  return parse_host_port(found == std::string_view::npos ? text
+                                                         : text.substr(found + separator.size()));
 }
 
 std::optional<SecurityProtocol> parse_protocol(std::string_view text) {
@@ -93,17 +102,17 @@ std::string_view name(SecurityProtocol protocol) {
 
 Result<SecurityMap> parse_security_map(std::string_view value) {
   SecurityMap protocols;
-  for (const std::string& entry : split_list(value)) {
+  for (const std::string& entry : split_entries(value)) {
     size_t colon = entry.rfind(':');
     std::optional<SecurityProtocol> protocol =
-        colon == std::string::npos ? std::nullopt : parse_protocol(entry.substr(colon + 1));
+        colon == std::string::npos ? std::nullopt : parse_protocol(trim(entry.substr(colon + 1)));
     if (!protocol || colon == 0) {
       return invalid_config(fmt::format(
           "Invalid value {} for configuration listener.security.protocol.map: entries are written "
           "NAME:PROTOCOL, and a protocol is one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL",
           entry));
     }
-    protocols[upper(entry.substr(0, colon))] = *protocol;
+    protocols[upper(trim(entry.substr(0, colon)))] = *protocol;
   }
   return protocols;
 }
@@ -129,7 +138,7 @@ Result<std::vector<QuorumVoter>> parse_voters(std::string_view value) {
     size_t at = entry.find('@');
     std::optional<int32_t> id = parse_number<int32_t>(entry.substr(0, at));
     std::optional<HostPort> address =
-        at == std::string::npos ? std::nullopt : parse_host_port(entry.substr(at + 1));
+        at == std::string::npos ? std::nullopt : parse_controller_address(entry.substr(at + 1));
     if (!id || *id < 0 || !address || address->host.empty()) {
       return invalid_config(
           fmt::format("Invalid value {} for configuration controller.quorum.voters: "
@@ -156,7 +165,7 @@ Result<std::vector<QuorumVoter>> parse_voters(std::string_view value) {
 Result<std::vector<HostPort>> parse_bootstrap_servers(std::string_view value) {
   std::vector<HostPort> servers;
   for (const std::string& entry : split_list(value)) {
-    std::optional<HostPort> address = parse_host_port(entry);
+    std::optional<HostPort> address = parse_controller_address(entry);
     if (!address || address->host.empty()) {
       return invalid_config(fmt::format(
           "Invalid value {} for configuration controller.quorum.bootstrap.servers: Each entry "

@@ -9,6 +9,7 @@
 #include "broker/config/config_table.h"
 #include "broker/config/host_and_port.h"
 #include "broker/config/listeners.h"
+#include "broker/config/split_entries.h"
 
 namespace kafka {
 
@@ -228,7 +229,7 @@ void add_protocols(Completion& whole) {
   }
   names.push_back(controller);
   for (const std::string& name : names) {
-    std::vector<std::string> entries = split_list(whole.value(map, ""));
+    std::vector<std::string> entries = split_entries(whole.value(map, ""));
     if (std::ranges::count(names_in(whole.value(map, "")), name) == 0) {
       entries.push_back(fmt::format("{}:{}", name, is_protocol(name) ? name : "PLAINTEXT"));
       whole.write(map, join_with(",", entries));

@@ -8,6 +8,7 @@
 
 #include "broker/base/text.h"
 #include "broker/config/host_and_port.h"
+#include "broker/config/split_entries.h"
 #include "broker/zookeeper/tree.h"
 
 namespace kafka::zookeeper {
@@ -211,7 +212,7 @@ Result<BrokerProperties> read_broker_properties(const ConfigMap& broker) {
   properties["process.roles"] = "broker";
   properties["controller.listener.names"] = listener_name;
   if (const auto map = properties.find("listener.security.protocol.map"); map != properties.end()) {
-    std::vector<std::string> entries = split_list(map->second);
+    std::vector<std::string> entries = split_entries(map->second);
     entries.push_back(fmt::format("{}:PLAINTEXT", listener_name));
     map->second = join_with(",", entries);
   }

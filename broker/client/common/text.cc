@@ -35,6 +35,9 @@ std::vector<std::string> split(std::string_view text, char separator) {
     begin = at + 1;
   }
   items.emplace_back(text.substr(begin));
+  while (items.size() > 1 && items.back().empty()) {
+    items.pop_back();
+  }
   return items;
 }
 

@@ -14,7 +14,7 @@ namespace kafka {
 // A whole decimal number within the bounds, as Java's parseInt takes it; nullopt otherwise.
 [[nodiscard]] std::optional<int64_t> parse_number(std::string_view text, int64_t low, int64_t high);
 
-// "a,b,,c" -> a, b, "", c. An empty text is one empty item.
+// "a,b,,c," -> a, b, "", c: like Java's split(), it drops empty items at the end. One item stays.
 [[nodiscard]] std::vector<std::string> split(std::string_view text, char separator);
 
 // Nothing if the system does not know the encoding. Invalid bytes become U+FFFD.

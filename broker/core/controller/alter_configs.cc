@@ -11,6 +11,7 @@
 #include "broker/base/text.h"
 #include "broker/config/check_configs.h"
 #include "broker/config/config_table.h"
+#include "broker/config/split_entries.h"
 #include "broker/config/topic_config.h"
 #include "broker/core/controller/controller.h"
 #include "broker/core/controller/features.h"
@@ -50,7 +51,8 @@ Result<std::string> edited_list(const ConfigResource& resource, const ConfigOp& 
   const auto own = current.find(op.name);
   std::vector<std::string> items = split_list(
       own != current.end() ? std::string_view(own->second) : def->default_value.value_or(""));
-  for (const std::string& item : split_list(*op.value)) {
+  std::erase(items, "");
+  for (const std::string& item : split_entries(*op.value)) {
     if (!append) {
       std::erase(items, item);
     } else if (std::ranges::find(items, item) == items.end()) {

@@ -92,6 +92,7 @@ std::string_view metadata_version_name(int16_t level) {
 }
 
 std::optional<int16_t> metadata_version_level(std::string_view name) {
+  name = name.substr(0, name.find('.', name.find('.') + 1));  // 4.3.0 is 4.3
   for (size_t i = version_names.size(); i-- > 0;) {
     const std::string_view known = version_names[i];
     const std::string_view release = known.substr(0, known.find('-'));

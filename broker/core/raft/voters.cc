@@ -5,6 +5,7 @@
 #include <limits>
 #include <utility>
 
+#include "broker/base/text.h"
 #include "fmt/format.h"
 
 namespace kafka {
@@ -87,8 +88,11 @@ Result<VoterSet> parse_initial_controllers(std::string_view text, std::string_vi
   VoterSet set;
   while (!text.empty()) {
     const size_t comma = text.find(',');
-    const std::string_view entry = text.substr(0, comma);
+    const std::string_view entry = trim(text.substr(0, comma));
     text = comma == std::string_view::npos ? std::string_view{} : text.substr(comma + 1);
+    if (entry.empty()) {
+      continue;
+    }
     auto voter = TRY(parse_initial_controller(entry, listener));
     const int32_t id = voter.id;
     if (!set.emplace(id, std::move(voter)).second) {

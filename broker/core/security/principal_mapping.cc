@@ -69,7 +69,7 @@ std::string in_case(std::string_view text, bool is_upper) {
 
 Result<PrincipalMapping> PrincipalMapping::parse(std::string_view rules) {
   const RE2 syntax(
-      R"(\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)/((?:\\.|[^\\/])*)/([LU]?))\s*(?:,|$))");
+      R"(\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)/((?:\\.|[^\\/])*)/([LU]?))\s*(?:,[\s,]*|$))");
   rules = trim(rules);
   PrincipalMapping mapping;
   for (re2::StringPiece rest(rules.data(), rules.size()); !rest.empty();) {

@@ -20,7 +20,7 @@ std::unexpected<Error> wrong_scram_option(const std::string& cause) {
 
 Result<std::map<std::string, std::string>> scram_option_fields(const std::string& list) {
   const RE2 field(
-      R"re(\s*(name|password|iterations|salt|saltedpassword)=(?:"([^,]*)"|([^,]*))(?:,|$))re",
+      R"re(\s*(name|password|iterations|salt|saltedpassword)=(?:"([^,]*)"|([^,]*))(?:,+$|,|$))re",
       RE2::Latin1);
   std::map<std::string, std::string> fields;
   for (re2::StringPiece rest(list); !rest.empty();) {
@@ -50,8 +50,8 @@ Result<Bytes> decoded_scram_field(const std::string& name, const std::string& te
 Result<UserScramCredentialRecord> parse_scram_option(const std::string& text, Random& random) {
   std::string mechanism;
   std::string list;
-  if (!RE2::FullMatch(text, RE2(R"((SCRAM-SHA-(?:256|512))=\[(.*)\])", RE2::Latin1), &mechanism,
-                      &list)) {
+  if (!RE2::FullMatch(text, RE2(R"(\s*(SCRAM-SHA-(?:256|512))=\[(.*)\]\s*)", RE2::Latin1),
+                      &mechanism, &list)) {
     return wrong_scram_option("the value must begin with SCRAM-SHA-256=[ or SCRAM-SHA-512=[");
   }
   auto fields = TRY(scram_option_fields(list));

@@ -65,6 +65,12 @@ TEST(ReplicaAssignment, IsByPartition) {
   EXPECT_EQ(parse_replica_assignment("x").error().message, "For input string: \"x\"");
 }
 
+TEST(ToolLists, MayEndWithTheirSeparator) {
+  EXPECT_EQ(split("a,,b,,", ','), (std::vector<std::string>{"a", "", "b"}));
+  EXPECT_EQ(split(",", ','), std::vector<std::string>{""});
+  EXPECT_EQ(parse_replica_assignment("1:2:,2:3,").value(), parse_replica_assignment("1:2,2:3").value());
+}
+
 TEST(Times, AreUtcUnlessTheySaySo) {
   EXPECT_EQ(parse_date_time("1970-01-02T00:00:00.001"), 86'400'001);
   EXPECT_EQ(parse_date_time("1970-01-01T02:00:00.000+02:00"), 0);

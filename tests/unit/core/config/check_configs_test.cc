@@ -92,5 +92,15 @@ TEST(ClientMetrics, ADeeplyNestedPatternIsRefusedAndDoesNotOverflowTheStack) {
   EXPECT_FALSE(check_client_metrics_configs({{"match", "client_id=" + std::string(32'000, '(')}}));
 }
 
+TEST(DynamicValues, ACleanerThreadNeedsMoreThanOneMebibyte) {
+  const std::string name = "log.cleaner.dedupe.buffer.size";
+  EXPECT_FALSE(check_dynamic_configs({{name, "1048576"}}, false, node_config()));
+  EXPECT_TRUE(check_dynamic_configs({{name, "1048577"}}, false, node_config()));
+  const auto small = parse_broker_config(node_properties({{name, "1048576"}})).value();
+  ASSERT_EQ(small.warnings.size(), 1U);
+  EXPECT_TRUE(small.warnings[0].starts_with(name));
+  EXPECT_TRUE(check_dynamic_configs({{"log.retention.ms", "5"}}, false, small.config));
+}
+
 }  // namespace
 }  // namespace kafka

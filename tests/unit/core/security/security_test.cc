@@ -54,6 +54,7 @@ TEST(PrincipalMappingRules, TheFirstWholeMatchDecides) {
   EXPECT_EQ(mapping->name_for("CN=Shop,OU=Services,O=a/b"), "shop");
   EXPECT_EQ(mapping->name_for("CN=Anna,O=a/b"), "ANNA@A/B/$3");
   EXPECT_EQ(mapping->name_for("CN=xx"), std::nullopt);
+  EXPECT_TRUE(PrincipalMapping::parse("RULE:CN=x/y/,,DEFAULT, ,"));
   EXPECT_EQ(PrincipalMapping::parse("RULE:CN=x/y/,DEFAULT")->name_for("CN=xx"), "CN=xx");
 }
 
