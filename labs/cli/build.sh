@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # ./lab sets the folders, and install.sh $compiler
+# shellcheck shell=bash disable=SC2154  # ./lab sets the folders, and packages.sh $compiler
 # The builder of ./lab: configures a preset of CMakePresets.json, runs the build, and says how far it is.
 
 cached() {  # cached CMAKE_VARIABLE
@@ -27,8 +27,16 @@ needs_other_compiler() {
   fi
 }
 
+# CMake also keeps the place of the sources and of Boost, even if they have moved.
+has_stale_paths() {
+  local sources boost
+  sources=$(cached CMAKE_HOME_DIRECTORY) boost=$(cached BOOST_URL_LIBRARY)
+  if [[ -n $sources && ! -f $sources/CMakeLists.txt ]]; then return; fi
+  [[ -n $boost && ! -e $boost ]]
+}
+
 # Prints the options that the next configuration keeps.
-forget_compiler() {
+forget_configuration() {
   sed -nE 's/^(KRAFTLAB_(TESTS|BENCH|PORTABLE|SANITIZE)|CMAKE_(CXX_FLAGS|PREFIX_PATH|INSTALL_PREFIX)):[A-Z]*=./-D&/p' \
     "$build/CMakeCache.txt"
   rm -f "$build/CMakeCache.txt" "$build"/{build.ninja,Makefile} "$build"/CMakeFiles/[0-9]*/CMakeCXXCompiler.cmake
@@ -56,7 +64,7 @@ configure() {  # configure [-DNAME=VALUE...]
   local option options=() name command=(cmake -S "$root" -B "$build") is_new=1 differs=0
   name=$(preset)
   mkdir -p "$build" "$state"
-  if needs_other_compiler; then mapfile -t options < <(forget_compiler); fi
+  if needs_other_compiler || has_stale_paths; then mapfile -t options < <(forget_configuration); fi
   if uses_make; then command+=(-G 'Unix Makefiles'); fi
   if [[ (-f $build/build.ninja || -f $build/Makefile) && $(cached KRAFTLAB_PRESET) == "$name" ]]; then is_new=0; fi
   if ((is_new || $#)); then

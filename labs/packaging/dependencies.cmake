@@ -70,6 +70,7 @@ endif()
 
 # Only the headers of these are needed.
 require_package(Boost libboost1.81-dev 1.81)
+include_directories(SYSTEM ${Boost_INCLUDE_DIRS})  # no unit may get the headers of the system's older Boost
 require_header(JSON_INCLUDE nlohmann/json.hpp nlohmann-json3-dev)
 require_header(CLI11_INCLUDE CLI/CLI.hpp libcli11-dev)
 require_header(TOML_INCLUDE toml++/toml.h libtomlplusplus-dev)

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 
+from support.debian_root import System, skip_without_debootstrap
 from support.engine import Engine, Unavailable
 from support.fixed_ports import fixed_ports
 from support.folders import BUILD, ROOT
@@ -24,8 +25,6 @@ from support.tokens import BEARER, VALIDATOR, Provider
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
 
-ROOTS = Path(os.environ.get("KRAFTLAB_STATE", ROOT / ".lab")) / "roots"
-APART = ["unshare", "--mount", "--pid", "--fork", "--kill-child"]  # no process and no mount outlives a step
 SOLUTION = ROOT / "labs/01_first_message/author/reference_console/run"
 FIRST_STEPS = """
     for compiler in cc c++ gcc g++ clang cmake; do if command -v $compiler; then exit 1; fi; done
@@ -63,53 +62,9 @@ END
 """
 
 
-class System:
-    """A copy of a root that debootstrap made, with the user `learner`."""
-
-    def __init__(self, suite, folder):
-        if not (ROOTS / suite).exists():
-            making = ROOTS / f"{suite}.new"
-            shutil.rmtree(making, ignore_errors=True)
-            making.mkdir(parents=True)
-            subprocess.run([*APART, "debootstrap", "--variant=minbase", suite, making], check=True)
-            making.rename(ROOTS / suite)
-        self.root = folder / suite
-        subprocess.run(["cp", "-a", ROOTS / suite, self.root], check=True)
-        for name in ("hosts", "resolv.conf"):
-            shutil.copy(f"/etc/{name}", self.root / "etc")
-        shutil.copy(SOLUTION, self.root / "tmp")
-        self.as_root("useradd --create-home --uid 1000 learner")
-
-    def as_root(self, script):
-        return self.run([], "", [], script)
-
-    def as_learner(self, script):
-        """Without a network, so that the usual ports are free and nothing can be fetched."""
-        at_home = f"export HOME=/home/learner; cd\n{script}"
-        return self.run(["--net"], "ip link set lo up;", ["--userspec=1000:1000"], at_home)
-
-    def run(self, namespaces, setup, user, script):
-        enter = ["sh", "-ec", f'{setup} mount -t proc proc "$0/proc"; "$@"', self.root, "chroot", *user, self.root]
-        done = subprocess.run(
-            [*APART, *namespaces, *enter, "bash", "-eo", "pipefail", "-c", script],
-            env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "DEBIAN_FRONTEND": "noninteractive"},
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
-
-    def receive(self, file):
-        shutil.copy(file, self.root / "tmp")
-        return f"/tmp/{file.name}"
-
-
 @pytest.fixture(scope="module")
 def release(tmp_path_factory):
-    if os.geteuid() != 0 or not shutil.which("debootstrap"):
-        pytest.skip("a new root needs debootstrap, run by root")
+    skip_without_debootstrap()
     if "VERSION_CODENAME=bookworm" not in Path("/etc/os-release").read_text():
         pytest.skip("only a release that was built on Debian 12 runs on Debian 12")
     if "KRAFTLAB_PACKAGES" in os.environ:
@@ -123,6 +78,7 @@ def release(tmp_path_factory):
 @pytest.fixture(params=["bookworm", "trixie"])
 def system(request, release, tmp_path):
     made = System(request.param, tmp_path)
+    made.receive(SOLUTION)
     yield made
     shutil.rmtree(made.root)
 

@@ -39,6 +39,7 @@ def check(workspace: Workspace, files: list[str]) -> str:
 
 def check_unit(workspace: Workspace, unit: list[str], new_files: list[str]) -> str:
     flags = [*(HERE / "compile_flags.txt").read_text().split(), f"-I{workspace.root}"]
+    flags += [f"-isystem{prefix}/include" for prefix in os.environ.get("CMAKE_PREFIX_PATH", "").split(":") if prefix]
     with tempfile.NamedTemporaryFile("w", suffix=".cc") as source:
         source.writelines(f'#include "{workspace.root / name}"\n' for name in unit)
         source.flush()

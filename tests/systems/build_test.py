@@ -116,6 +116,26 @@ def test_plain_cmake_makes_the_quick_build_and_lab_continues_it(project):
     assert sorted(project.build()[0]) == ["core", "part_1"]
 
 
+def test_a_build_follows_sources_that_have_moved(tmp_path):
+    (tmp_path / "old").mkdir()
+    project = Project(tmp_path / "old")
+    project.build()
+    project.root = project.root.rename(tmp_path / "new")
+    project.lab("_configure")
+    assert str(tmp_path / "old") not in (project.root / "build/compile_commands.json").read_text()
+
+
+def test_a_build_looks_for_boost_again_if_its_library_is_gone(project):
+    old, new = project.root / "old.a", project.root / "new.a"
+    with open(project.root / "CMakeLists.txt", "a") as file:
+        file.write("find_file(BOOST_URL_LIBRARY NAMES old.a new.a PATHS ${CMAKE_SOURCE_DIR})\n")
+    old.touch()
+    project.lab("_configure")
+    old.rename(new)
+    project.lab("_configure")
+    assert f"BOOST_URL_LIBRARY:FILEPATH={new}\n" in (project.root / "build/CMakeCache.txt").read_text()
+
+
 def test_make_finds_a_chain_of_precompiled_headers_from_a_subfolder(project):
     (project.root / "first.h").write_text("constexpr int first = 1;\n")
     (project.root / "second.h").write_text("constexpr int second = first + 1;\n")

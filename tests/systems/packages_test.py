@@ -84,3 +84,11 @@ def test_another_cxx_configures_the_build_anew(path):
     assert lab(path, "_configure", CXX="g++").returncode == 0 and not (build / "configured").exists()
     assert lab(path, "_configure", CXX="other++").returncode == 0 and not (build / "CMakeCache.txt").exists()
     assert (build / "configured").read_text() == "other++\n"
+
+
+def test_the_command_for_pacman_has_only_names_that_pacman_knows(path):
+    script(path / "pacman", "printf '%s\\n' cmake ninja")
+    script(path / "pkg-config", f'[ "$2" != re2 ] && exec {shutil.which("pkg-config")} "$@"')
+    (path / "ninja").unlink()
+    said = lab(path, "_install").stderr
+    assert "pacman -S --needed ninja\n" in said and "re2 (not in pacman's repositories" in said
