@@ -38,5 +38,6 @@ def test_the_dev_container_is_the_workbench():
     container = json.loads((ROOT / ".devcontainer.json").read_text())
     workbench = (ROOT / "compose/workbench.yml").read_text()
     assert f"dockerfile: {container['build']['dockerfile']}\n" in workbench
-    assert f"..:{container['workspaceFolder']}\n" in workbench
-    assert f"KRAFTLAB_STATE: {container['containerEnv']['KRAFTLAB_STATE']}\n" in workbench
+    assert "workspaceMount" not in container  # a clone in a volume has no local folder to mount
+    state = container["containerEnv"]["KRAFTLAB_STATE"].replace("${containerWorkspaceFolder}", "/kraftlab")
+    assert "..:/kraftlab\n" in workbench and f"KRAFTLAB_STATE: {state}\n" in workbench
