@@ -22,6 +22,7 @@
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/services/broker_process.h"
+#include "labs/local/services/cluster_report.h"
 #include "labs/local/services/daemon.h"
 #include "labs/local/services/local_services.h"
 #include "labs/local/services/port_owner.h"
@@ -65,8 +66,8 @@ std::string refuse_start(const Places& places, const fs::path& folder, const std
     return fmt::format("--port takes a number from 1 to {}, not '{}'", base_port_max, port);
   }
   if (is_cluster_running(places)) {
-    return adapted(
-        "a cluster is already up\n     see ./lab cluster status; stop it: ./lab cluster stop");
+    return adapted("a cluster is already up\n     {}\n     To stop the cluster: ./lab cluster stop",
+                   fmt::join(cluster_report(places), "\n     "));
   }
   if (const auto there = Cluster::find(places.dist, folder)) {
     if (std::to_string(there->size()) != size) {

@@ -8,6 +8,7 @@
 #include "labs/cli/commands.h"
 #include "labs/local/cluster/cluster.h"
 #include "labs/local/services/broker_commands.h"
+#include "labs/local/services/cluster_report.h"
 #include "labs/local/services/local_services.h"
 #include "labs/local/services/registry_process.h"
 #include "labs/local/services/secure_broker.h"
@@ -106,7 +107,13 @@ int switch_layout(const Places& places, const std::string& wanted) {
   const std::string before = running_layout(places);
   if (before == wanted && !running->is_unfinished()) {
     fmt::print("The layout {} is running already.\n", wanted);
-    return wanted == "single" ? 0 : status_of_step(running->mark_switched());
+    if (wanted == "single") {
+      return 0;
+    }
+    for (const std::string& line : cluster_faults(places)) {
+      fmt::print("{}\n", line);
+    }
+    return status_of_step(running->mark_switched());
   }
   const LayoutOptions options = options_to_keep(*running);
   if (const auto noted = running->begin_switch(options); !noted) {

@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import pty
+import re
 import signal
 import subprocess
 import urllib.request
@@ -175,6 +176,53 @@ def test_a_node_that_waits_for_a_quorum_holds_up_no_other_restart(lab):
         succeed(lab, "cluster", "kill", node)
     for one in [in_background(lab, "cluster", "restart", node) for node in "12"]:
         assert "is up" in one.communicate()[0]
+
+
+def follow_advice(lab, said, purpose):
+    [commands] = re.findall(rf"(?m)^ *To {purpose}: (.*)", said)
+    for command in commands.split("; "):
+        succeed(lab, *command.split()[1:])
+
+
+def test_each_command_says_what_runs_and_its_advice_works(lab):
+    up = ["up", "--port", str(lab.port)]
+    succeed(lab, *up)
+    succeed(lab, "switch", "three-nodes")
+    healthy = lab(*up)
+    assert healthy.returncode == 1 and "A cluster is running: 3 nodes" in healthy.stderr, healthy
+    assert "restore" not in healthy.stderr
+    for order in ("kill 1", "kill 2", "pause 3", "cut 1 3"):
+        succeed(lab, "cluster", *order.split())
+    before = status_of(lab)
+    for words, status in ((["status"], 3), (["cluster", "3"], 1), (["switch", "three-nodes"], 0), (up, 1)):
+        done = lab(*words)
+        said = done.stdout + done.stderr
+        assert done.returncode == status and status_of(lab) == before, done
+        assert "Nodes 1, 2 are down" in said and "Node 3 is paused" in said and "nodes: 1-3" in said, said
+    follow_advice(lab, said, "restore the cluster")
+    assert running_nodes(lab) == 3 and lab(*up).stderr == healthy.stderr
+    follow_advice(lab, said, "return to one broker")
+    assert running_nodes(lab) == 0 and "already up" in succeed(lab, *up)
+
+
+def test_up_names_the_nodes_that_have_lost_their_relay(lab):
+    succeed(lab, "cluster", "3", "--port", str(lab.port))
+    for node in "12":
+        succeed(lab, "cluster", "kill", node)
+    os.kill(int((lab.state / "cluster/links.pid").read_text()), signal.SIGKILL)
+    wait_until(lambda: status_of(lab)["bootstrap"] is None, "the relay has ended")
+    done = lab("up", "--port", str(lab.port))
+    assert done.returncode == 1 and "relay" in done.stderr, done
+    follow_advice(lab, done.stderr, "restore the cluster")
+    assert running_nodes(lab) == 3 and status_of(lab)["bootstrap"].startswith(f"127.0.0.1:{lab.port},")
+
+
+def test_up_starts_beside_a_cluster_on_other_ports_and_says_so(lab):
+    succeed(lab, "cluster", "1", "--port", str(lab.port))
+    said = succeed(lab, "up", "--port", str(lab.port + 2))
+    assert "A cluster is running" in said and "kraftlab is up" in said
+    follow_advice(lab, succeed(lab, "status"), "keep only the broker")
+    assert "cluster" not in succeed(lab, "status")
 
 
 def test_down_stops_nodes_that_have_lost_their_relay_or_their_name(lab):

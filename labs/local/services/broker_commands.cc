@@ -8,11 +8,13 @@
 #include <cstdio>
 #include <sstream>
 
+#include "broker/base/text.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/learner_file.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
 #include "labs/local/services/broker_process.h"
+#include "labs/local/services/cluster_report.h"
 #include "labs/local/services/daemon.h"
 #include "labs/local/services/local_services.h"
 #include "labs/local/services/node_properties.h"
@@ -69,11 +71,25 @@ Result<uint16_t> port_argument(const Arguments& arguments) {
   return static_cast<uint16_t>(*port);
 }
 
+// A node that is down leaves its ports free, but could not restart if the broker took them.
+Result<> check_cluster_ports(const Places& places, uint16_t first) {
+  for (const uint16_t port : {first, static_cast<uint16_t>(first + 1)}) {
+    if (!find_broker(places) && is_cluster_port(places, port)) {
+      return refusal(
+          fmt::format("the broker was not started, because port {} is already in use by a cluster",
+                      port),
+          kafka::join_with("\n     ", cluster_report(places)));
+    }
+  }
+  return {};
+}
+
 Result<int> check_ports(const Places& places, const Arguments& arguments) {
   const uint16_t first = TRY(port_argument(arguments));
   if (find_broker(places)) {
     return 0;
   }
+  TRY(check_cluster_ports(places, first));
   for (const uint16_t port : {first, static_cast<uint16_t>(first + 1)}) {
     if (is_free(port)) {
       continue;
@@ -81,9 +97,7 @@ Result<int> check_ports(const Places& places, const Arguments& arguments) {
     // Below 1024 a port may be forbidden instead of taken. Then the broker says so.
     if (const std::string owner = port_owner(port); port >= 1024 || !owner.empty()) {
       return refusal(fmt::format("port {} on 127.0.0.1 is already in use{}", port, owner),
-                     is_cluster_running(places)
-                         ? adapted("a cluster is running. To replace it: ./lab switch single")
-                         : adapted("stop it, or use another port: ./lab up --port 19092"));
+                     adapted("stop it, or use another port: ./lab up --port 19092"));
     }
   }
   return 0;
@@ -172,10 +186,12 @@ Result<int> up(const Places& places, const Arguments& arguments) {
   const uint16_t port = TRY(port_argument(arguments));
   const bool is_secure = has_secure_option(arguments);
   auto layout = TRY(RunningLayout::lock(places));
+  TRY(check_cluster_ports(places, port));
   layout.end_switch();  // these options replace those of an interrupted switch
   if (!find_broker(places) && (is_secure || is_broker_secure(places))) {
     stop_console(places);  // one that outlived its broker has that broker's login, or none
   }
+  mention_cluster(places);  // on other ports, it runs beside the broker
   TRY(start_own_broker(layout, port, is_secure));
   return 0;
 }
@@ -210,8 +226,14 @@ Result<int> up_registry(const Places& places, const Arguments& arguments) {
 
 Result<int> logs(const Places& places, const Arguments& arguments) {
   const fs::path log = broker_folder(places) / "server.log";
+  const bool has_only_cluster = is_cluster_running(places) && !find_broker(places);
+  const std::string of_node = adapted("a cluster is running; a node's log: ./lab cluster logs 1");
   if (!fs::exists(log)) {
-    return refusal("there is no log yet", adapted("start the broker: ./lab up"));
+    return refusal("there is no log yet",
+                   has_only_cluster ? of_node : adapted("start the broker: ./lab up"));
+  }
+  if (has_only_cluster) {
+    print_error("this is the log of the stopped broker, and " + of_node);
   }
   const bool follow = !arguments.empty();
   if (follow && arguments[0] != "-f" && arguments[0] != "--follow") {

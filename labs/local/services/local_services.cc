@@ -90,6 +90,15 @@ std::optional<Process> find_relay(const fs::path& folder) {
   return find_daemon(folder / "links.pid", "kraftlab-links", folder);
 }
 
+bool has_cluster_processes(const fs::path& folder) {
+  for (int node = cluster_size(folder); node > 0; --node) {
+    if (find_node(folder, node)) {
+      return true;
+    }
+  }
+  return find_relay(folder).has_value();
+}
+
 Result<std::string> ask_relay(const fs::path& folder, const std::string& order) {
   const Command command{
       .arguments = {program_beside("kraftlab-links"), "--control", "links.sock", "--order", order},

@@ -39,6 +39,7 @@ std::array<std::filesystem::path, 2> cluster_folders(const Places& places);
 int cluster_size(const std::filesystem::path& folder);  // 0: the folder has no cluster
 std::optional<Process> find_node(const std::filesystem::path& folder, int node);
 std::optional<Process> find_relay(const std::filesystem::path& folder);
+bool has_cluster_processes(const std::filesystem::path& folder);  // the relay, or a node
 Result<std::string> ask_relay(const std::filesystem::path& folder, const std::string& order);
 
 std::filesystem::path console_folder(const Places& places);

@@ -38,10 +38,6 @@ std::vector<RunningNode> running_nodes(const fs::path& folder) {
   return nodes;
 }
 
-bool has_processes(const fs::path& folder) {
-  return find_relay(folder) || !running_nodes(folder).empty();
-}
-
 // All at once, so that a quorum exists while the brokers hand over their partitions.
 void stop_nodes(const fs::path& folder) {
   std::vector<RunningNode> nodes = running_nodes(folder);
@@ -59,7 +55,7 @@ void stop_nodes(const fs::path& folder) {
 // False if nothing ran there.
 bool stop_cluster_in(const fs::path& folder) {
   stop_registry(folder);
-  const bool was_running = has_processes(folder);
+  const bool was_running = has_cluster_processes(folder);
   if (was_running) {
     (void)replace_file(folder / "unfinished", "");  // a full disk must not prevent the stop
   }
@@ -134,7 +130,7 @@ bool RunningLayout::is_unfinished() const {
 }
 
 bool RunningLayout::has_cluster() const {
-  return has_processes(cluster_folder(places_));
+  return has_cluster_processes(cluster_folder(places_));
 }
 
 bool RunningLayout::has_switched_cluster() const {

@@ -12,6 +12,7 @@
 #include "labs/local/os/installation.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/services/broker_process.h"
+#include "labs/local/services/cluster_report.h"
 #include "labs/local/services/daemon.h"
 #include "labs/local/services/local_services.h"
 #include "labs/local/services/registry_process.h"
@@ -76,9 +77,8 @@ void print_registry(const fs::path& folder) {
 }
 
 void mention_cluster(const Places& places) {
-  if (is_cluster_running(places)) {
-    fmt::print("{}",
-               adapted("A cluster is running: see ./lab cluster status and ./lab cluster stop.\n"));
+  for (const std::string& line : cluster_report(places)) {
+    fmt::print("{}\n", line);
   }
 }
 
@@ -89,7 +89,7 @@ Result<int> show_status(const Places& places, const Arguments& arguments) {
   const auto broker = find_broker(places);
   if (!broker) {
     fmt::print("The broker is not running.{}\n",
-               is_cluster_running(places) ? "" : adapted(" Start it: ./lab up"));
+               has_cluster_processes(cluster_folder(places)) ? "" : adapted(" Start it: ./lab up"));
     mention_cluster(places);
     print_registry(cluster_folder(places));
     return status_when_down;
@@ -100,6 +100,7 @@ Result<int> show_status(const Places& places, const Arguments& arguments) {
              time_of_writing(broker_folder(places) / "pid"), memory_mb(broker->pid()));
   print_build(broker->pid());
   print_registry(broker_folder(places));
+  mention_cluster(places);
   fmt::print("Topics:\n");
   Arguments list = {places.dist / "bin/kafka-topics.sh", "--bootstrap-server", address, "--list"};
   if (is_broker_secure(places)) {
