@@ -16,6 +16,7 @@ UNTYPED_JAVASCRIPT = "export function twice(number) {\n  return 2 * number;\n}\n
 FAULTY = {
     "clang-format": ("broker/a.cc", "int  one() { return 1; }\n"),
     "clang-tidy": ("broker/b.h", "inline int* nothing() {\n  return 0;\n}\n"),
+    "fmt-headers": ("broker/c.h", "#include <fmt/core.h>\n"),
     "ruff-check": ("tests/a_test.py", "import os\n"),
     "ruff-format": ("tests/b_test.py", "one  = 1\n"),
     "mypy": ("labs/a.py", UNTYPED_PYTHON),
@@ -48,6 +49,13 @@ def test_only_one_linter_can_be_run(tmp_path):
     done = lint(tmp_path, dict([FAULTY["shellcheck"], FAULTY["gofmt"]]), "--only", "shellcheck")
     assert "lint failed: shellcheck." in done.stdout
     assert "gofmt" not in done.stdout
+
+
+def test_even_an_exempt_file_needs_the_header_of_fmt_join(tmp_path):
+    use = 'auto all = fmt::join(names, ",");\n'
+    done = lint(tmp_path, {"broker/main.cc": use})
+    assert done.returncode == 1 and "broker/main.cc: include <fmt/ranges.h>" in done.stdout
+    assert lint(tmp_path, {"broker/main.cc": "#include <fmt/ranges.h>\n" + use}).returncode == 0
 
 
 def test_exempt_files_and_the_types_of_tests_are_not_checked(tmp_path):

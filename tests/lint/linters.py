@@ -7,6 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 import clang_tidy
+import fmt_headers
 from workspace import HERE, PROJECT, Workspace
 
 Check = Callable[[Workspace, list[str]], str]
@@ -19,6 +20,7 @@ class Linter:
     check: Check
     fix: Check | None = None
     source_only: bool = False
+    includes_exempt: bool = False  # for a check without which the build would fail somewhere
 
 
 def clang_format(*options: str) -> Check:
@@ -114,6 +116,7 @@ def by_folder(files: list[str]) -> dict[str, list[str]]:
 
 LINTERS = [
     Linter("clang-format", "c++", clang_format("--dry-run", "--Werror"), fix=clang_format("-i")),
+    Linter("fmt-headers", "c++", fmt_headers.check, includes_exempt=True),
     Linter("ruff-check", "python", ruff("check", "--output-format=concise"), fix=ruff("check", "--fix-only")),
     Linter("ruff-format", "python", ruff("format", "--diff"), fix=ruff("format")),
     Linter("mypy", "python", mypy, source_only=True),

@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 from linters import LINTERS, Linter
-from project_files import exempt_files, is_source, new_files
+from project_files import exempt_files, files_by_language, is_source
 from workspace import PROJECT, Workspace
 
 
@@ -53,10 +53,13 @@ def exempt_list_is_current() -> bool:
 def main() -> int:
     options = arguments()
     workspace = Workspace(options.root, options.tools.resolve())
-    found = new_files(options.paths or [options.root], options.root)
+    every = files_by_language(options.paths or [options.root], options.root)
+    exempt = exempt_files()
+    found = {language: [name for name in names if name not in exempt] for language, names in every.items()}
     failed = [] if options.paths or exempt_list_is_current() else ["exempt.txt"]
     for linter in (each for each in LINTERS if options.only in (None, each.name)):
-        files = [name for name in found.get(linter.language, []) if is_source(name) or not linter.source_only]
+        names = (every if linter.includes_exempt else found).get(linter.language, [])
+        files = [name for name in names if is_source(name) or not linter.source_only]
         if files and linter.name in options.skip:
             print(f"{linter.name}: skipped ({len(files)} files)")
         elif files and not passes(linter, workspace, files, options.fix):

@@ -47,12 +47,11 @@ def files_below(folder: Path, root: Path) -> Iterator[Path]:
         yield from (Path(parent, name) for name in names if Path(parent, name).is_file())
 
 
-def new_files(paths: list[Path], root: Path) -> dict[str, list[str]]:
-    """The files at or below these paths that are not exempt: by language, named from the root on."""
-    exempt = exempt_files()
+def files_by_language(paths: list[Path], root: Path) -> dict[str, list[str]]:
+    """The files at or below these paths, named from the root on."""
     found: dict[str, list[str]] = {}
     for file in sorted({file for path in paths for file in (files_below(path, root) if path.is_dir() else [path])}):
         name = str(file.relative_to(root))
-        if name not in exempt and (language := language_of(file)):
+        if language := language_of(file):
             found.setdefault(language, []).append(name)
     return found
