@@ -1,7 +1,5 @@
 #include "labs/22_schemas/registry_outage.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <filesystem>
 
@@ -14,8 +12,6 @@
 namespace kraftlab::order_versions {
 namespace {
 
-constexpr std::string_view refusal_words = "The registry refuses to look up a schema, attempt ";
-
 class RegistryOutage : public RunFixture {
  public:
   using RunFixture::RunFixture;
@@ -27,7 +23,7 @@ class RegistryOutage : public RunFixture {
   Result<> poll() override {
     const auto refused = std::ranges::count(read_file(file()), '\n') - 1;
     while (noted_ < std::min<int64_t>(refused, rejected_tries)) {
-      TRY(add_deed(run_.folder, action::Note{fmt::format("{}{}", refusal_words, ++noted_)}));
+      TRY(add_deed(run_.folder, action::RefuseLookup{++noted_}));
     }
     return refused >= rejected_tries ? end_outage() : Result<>{};
   }
@@ -39,7 +35,7 @@ class RegistryOutage : public RunFixture {
   [[nodiscard]] std::filesystem::path file() const { return run_.folder / registry_fault_file; }
   Result<> end_outage() const { return write_run_file(file(), ""); }
 
-  int64_t noted_ = 0;
+  int noted_ = 0;
 };
 
 }  // namespace
@@ -51,8 +47,7 @@ std::unique_ptr<RunFixture> registry_outage(const FixtureRun& run) {
 }
 
 bool has_refused_lookup(const Model& model) {
-  return std::ranges::any_of(model.deeds,
-                             [](const Deed& deed) { return deed.text.starts_with(refusal_words); });
+  return find_deed<action::RefuseLookup>(model) != nullptr;
 }
 
 }  // namespace kraftlab::order_versions

@@ -199,6 +199,10 @@ struct BeginProbe {  // labs/grader/verdict/error_probe.h
   static constexpr const char* format = "One more input follows, and the broker rejects its {}";
   std::string write;  // "write to bills"; in earlier releases, "result"
 };
+struct RefuseLookup {  // labs/22_schemas/registry_outage.h
+  static constexpr const char* format = "The registry refuses to look up a schema, attempt {}";
+  int attempt = 0;
+};
 struct Setting {  // of the learner's cluster.properties
   static constexpr const char* format = "setting {}={}";
   std::string name;
@@ -277,15 +281,14 @@ struct Note {  // for the story, and any other sentence
 };
 
 // A text is the first of these whose format fits it.
-using Any =
-    std::variant<StartProgram, KillProgram, SuspendProgram, SuspendProgramFor, ResumeProgram,
-                 CrashAtCommit, CrashProgram, AbortTransaction, SendLines, SendList, AppendList,
-                 RunSql, KillNode, PauseNode, CutLink, CutNode, HealNode, HealAll, RestartNode,
-                 KeepGroupsOn, ChangePassword, Intrude, Setting, Answer, Table, SettingsRefused,
-                 ComposeRefused, BrokerRefused, ComposeRemark, Listens, Publishes, HiddenToolCalled,
-                 Missing, NoSandbox, LookupFailed, Dialled, DeleteRecords, StopNode, ServeOrder,
-                 SurveyReplicas, AddFault, AddFaultAtRestart, RemoveFault, FileLine, Replicas,
-                 RestartSilent, RestartProgram, ReplaceProgram, DeliverCommit, BeginProbe, Note>;
+using Any = std::variant<
+    StartProgram, KillProgram, SuspendProgram, SuspendProgramFor, ResumeProgram, CrashAtCommit,
+    CrashProgram, AbortTransaction, SendLines, SendList, AppendList, RunSql, KillNode, PauseNode,
+    CutLink, CutNode, HealNode, HealAll, RestartNode, KeepGroupsOn, ChangePassword, Intrude,
+    Setting, Answer, Table, SettingsRefused, ComposeRefused, BrokerRefused, ComposeRemark, Listens,
+    Publishes, HiddenToolCalled, Missing, NoSandbox, LookupFailed, Dialled, DeleteRecords, StopNode,
+    ServeOrder, SurveyReplicas, AddFault, AddFaultAtRestart, RemoveFault, FileLine, Replicas,
+    RestartSilent, RestartProgram, ReplaceProgram, DeliverCommit, BeginProbe, RefuseLookup, Note>;
 
 }  // namespace action
 

@@ -20,31 +20,40 @@ class Phases {
     int64_t wall_us = 0;
     int64_t run_ms = 0;
     int64_t idle_ms = 0;  // run_monitor.h
-    int64_t left_ms = 0;  // until the time limit
   };
 
   // `programs_exit` by themselves when their work is done. An idle limit of 0 means none.
-  Phases(bool programs_exit, int64_t idle_limit_ms)
-      : programs_exit_(programs_exit), idle_limit_ms_(idle_limit_ms) {}
+  Phases(bool programs_exit, int64_t idle_limit_ms, int64_t time_limit_ms)
+      : programs_exit_(programs_exit),
+        idle_limit_ms_(idle_limit_ms),
+        time_limit_ms_(time_limit_ms) {}
 
   // Nodes, tables and files are read in turn, so with several sources a look may see an effect without
   // its cause.
   Next decide(const Model& model, const Standing& standing, const Times& times,
               bool has_several_sources);
 
-  // These three are as of the last decision.
+  // These four are as of the last decision.
   [[nodiscard]] Outcome outcome() const { return outcome_; }
   [[nodiscard]] bool awaits_probe() const { return awaits_probe_; }
   // Only the margin for a surplus record is left before the next round.
   [[nodiscard]] bool is_probe_due() const { return is_probe_due_; }
+  // The programs are quiet, and may be waiting for a timeout (broker_waits.h). The idle limit begins
+  // anew after that.
+  [[nodiscard]] bool waits_for_broker() const { return waits_for_broker_; }
 
  private:
+  void note_broker_wait(const Model& model, const Times& times);
+
   bool programs_exit_;
   int64_t idle_limit_ms_;
+  int64_t time_limit_ms_;
   Outcome outcome_ = Outcome::Inconclusive;
   int64_t outcome_since_ms_ = 0;
   bool awaits_probe_ = false;
   bool is_probe_due_ = false;
+  bool waits_for_broker_ = false;
+  int64_t waited_until_ms_ = 0;
 };
 
 }  // namespace kraftlab

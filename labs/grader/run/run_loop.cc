@@ -18,8 +18,9 @@ constexpr int64_t trial_idle_ms = 7'000;  // It is longer than the slowest work 
 
 RunLoop::RunLoop(LoopPlan plan)
     : plan_(std::move(plan)),
-      monitor_(plan_.time_limit_s),
-      phases_(plan_.in_turn, plan_.is_trial ? trial_idle_ms : plan_.idle_limit_s * int64_t{1000}) {}
+      monitor_(plan_.time_limit_s, plan_.idle_limit_s * int64_t{1000}),
+      phases_(plan_.in_turn, plan_.is_trial ? trial_idle_ms : plan_.idle_limit_s * int64_t{1000},
+              plan_.time_limit_s * int64_t{1000}) {}
 
 LoopCommands RunLoop::begin() {
   supervisor_.start_first_acts();
@@ -39,14 +40,14 @@ LoopCommands RunLoop::on_look(const Look& look, const LoopTime& now) {
   const bool is_failing =
       !standing.findings.empty() && standing.findings.back().outcome == Outcome::Fail;
   may_be_abandoned_ = (is_failing || plan_.is_trial) && !look.has_nodes;
-  for (Message& line :
-       monitor_.look(model, standing.awaited, now.run_ms - now.stalled_ms, now.is_computing)) {
+  for (Message& line : monitor_.look(model, standing.awaited, now.run_ms - now.stalled_ms,
+                                     now.is_computing, phases_.waits_for_broker())) {
     commands_.push_back({.kind = LoopCommand::Kind::Announce, .line = std::move(line)});
   }
   follow(standing.probe.due);
-  const Phases::Next next = phases_.decide(
-      model, standing, {now.wall_us, look.began_ms, monitor_.idle_ms(), left_ms(now)},
-      look.has_nodes || look.fixtures_record);
+  const Phases::Next next =
+      phases_.decide(model, standing, {now.wall_us, look.began_ms, monitor_.idle_ms()},
+                     look.has_nodes || look.fixtures_record);
   if (next == Phases::Next::Heal) {
     supervisor_.carry_out(action::RestartSilent{model.run.services.front()});
   } else if (next == Phases::Next::Probe) {
@@ -82,8 +83,7 @@ LoopCommands RunLoop::on_tick(const LoopTime& now) {
 }
 
 int64_t RunLoop::left_ms(const LoopTime& now) const {
-  return (plan_.time_limit_s * int64_t{1000}) + monitor_.start_up_ms() + now.stalled_ms -
-         now.run_ms;
+  return (plan_.time_limit_s * int64_t{1000}) + monitor_.excused_ms() + now.stalled_ms - now.run_ms;
 }
 
 bool RunLoop::was_advancing() const {

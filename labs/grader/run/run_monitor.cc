@@ -30,8 +30,7 @@ bool is_awaited(const Model& model, size_t incarnation) {
          (&one == &model.incarnations.back() || !model.run.expects_errors_of(one.program - 1));
 }
 
-// A number that grows with each step forward. A repeated fetch or commit is none, but a try that a
-// planned error has spoiled is one: each fault ends after a fixed number of them.
+// A number that grows with each step forward. A repeated fetch or commit is none.
 size_t steps_of(const Model& model) {
   std::set<std::tuple<int, std::string_view, int32_t, int64_t>> deliveries;
   for (const Fetch& fetch : model.fetches) {
@@ -54,16 +53,19 @@ size_t steps_of(const Model& model) {
   const auto appended = std::ranges::count_if(model.records, [&](const Record& record) {
     return record.offset >= 0 && (record.by_program() || model.run.customers.empty());
   });
-  const auto spoiled = std::ranges::count_if(model.exchanges, [](const Exchange& one) {
-    return one.fault.is(FaultAction::Error) || one.fault.is(FaultAction::Reject);
-  });
+  return deliveries.size() + commits.size() + connected + model.changes.size() + deeds.size() +
+         static_cast<size_t>(appended);
+}
+
+// A number that grows with each planned error and delay. Each fault ends after a fixed number of them.
+size_t setbacks_of(const Model& model) {
+  const auto errors = std::ranges::count_if(model.exchanges, is_planned_error);
   // The time to react to a held response begins when it leaves, however rarely the grader looks.
   const auto released = std::ranges::count_if(model.requests, [&](const Fact& one) {
     return one.answered_us > one.handled_us &&
            model.exchanges.at(one.frame - 1).fault.plan().after_ms > 0;
   });
-  return deliveries.size() + commits.size() + connected + model.changes.size() + deeds.size() +
-         static_cast<size_t>(appended + spoiled + released);
+  return static_cast<size_t>(errors + released) + actions_of<action::RefuseLookup>(model).size();
 }
 
 // A delayed response is recorded when it is ready, and gets its true time only when it leaves. Of a
@@ -105,20 +107,33 @@ bool is_held(const Model& model, const Fact& write) {
          deed_time_us(model, action::KillNode{write.node}) == INT64_MAX;
 }
 
+bool is_planned_error(const Exchange& exchange) {
+  return exchange.fault.is(FaultAction::Error) || exchange.fault.is(FaultAction::Reject);
+}
+
 bool RunMonitor::advances() const {
   return has_request_ && looked_ms_ - progress_ms_ < recent_ms;
 }
 
 std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited, int64_t now_ms,
-                                      bool is_computing) {
-  if (const size_t steps = steps_of(model); steps != steps_) {
+                                      bool is_computing, bool waits_for_broker) {
+  if (const size_t setbacks = setbacks_of(model); setbacks != setbacks_) {
+    setbacks_ = setbacks;
+    pause_end_ms_ = now_ms + pause_ms_max_;
+  }
+  // A try that a planned error has spoiled is progress, too.
+  if (const size_t steps = steps_of(model) + setbacks_; steps != steps_) {
     steps_ = steps;
     progress_ms_ = now_ms;
     next_reminder_ms_ = now_ms + first_reminder_ms;
   }
   started_ms_.resize(model.incarnations.size(), looked_ms_);
   bool is_starting = false;
-  int64_t excused_until_ms = looked_ms_;
+  int64_t excused_until_ms = std::max(looked_ms_, pause_end_ms_);
+  if (waits_for_broker && waited_ms_ < time_limit_s_ * int64_t{1000}) {
+    waited_ms_ += now_ms - looked_ms_;
+    excused_until_ms = std::max(excused_until_ms, now_ms);
+  }
   for (size_t at = 0; at < model.incarnations.size(); ++at) {
     if (has_request(model, at)) {
       has_request_ = true;
@@ -127,7 +142,7 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
       excused_until_ms = std::max(excused_until_ms, started_ms_[at] + start_up_ms_max);
     }
   }
-  start_up_ms_ += std::min(now_ms, excused_until_ms) - looked_ms_;
+  excused_ms_ += std::min(now_ms, excused_until_ms) - looked_ms_;
   looked_ms_ = now_ms;
   if (std::ranges::any_of(model.records,
                           [&](auto& one) { return one.acks != 0 && is_held(model, one); }) ||
@@ -148,10 +163,11 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
   if (now_ms >= std::max(next_reminder_ms_, first_reminder_ms)) {
     next_reminder_ms_ = now_ms + reminder_interval_ms;
     lines.push_back(msg("{} of {} s; waiting for: {}", now_ms / 1000,
-                        time_limit_s_ + start_up_ms() / 1000,
-                        is_starting       ? msg("the program's first request")
-                        : awaited.empty() ? msg("the end of the program")
-                                          : awaited));
+                        time_limit_s_ + excused_ms() / 1000,
+                        is_starting        ? msg("the program's first request")
+                        : waits_for_broker ? msg("a timeout of the broker, after a planned fault")
+                        : awaited.empty()  ? msg("the end of the program")
+                                           : awaited));
   }
   return lines;
 }

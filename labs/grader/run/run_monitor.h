@@ -13,38 +13,51 @@
 
 namespace kraftlab {
 
-// A running broker has this write or commit of a running program, and has not responded yet.
+// A running broker has this request of a running program, and has not responded yet.
 bool is_held(const Model& model, const Fact& write);
+
+// A fault has answered this request with an error.
+bool is_planned_error(const Exchange& exchange);
 
 class RunMonitor {
  public:
-  explicit RunMonitor(int time_limit_s) : time_limit_s_(time_limit_s) {}
+  // A program may pause for `pause_ms_max` after a planned error.
+  explicit RunMonitor(int time_limit_s, int64_t pause_ms_max = 0)
+      : time_limit_s_(time_limit_s), pause_ms_max_(pause_ms_max) {}
 
   // The lines to show now. `now_ms` counts from the start of the first program, without stalls.
-  // `is_computing` is that of stall_watch.h.
+  // `is_computing` is that of stall_watch.h, and `waits_for_broker` that of phases.h.
   std::vector<Message> look(const Model& model, const Message& awaited, int64_t now_ms,
-                            bool is_computing);
+                            bool is_computing, bool waits_for_broker = false);
 
   // Since a record was last written, delivered or committed, a broker held a write or sent a planned
   // error, or the grader acted.
   // 0 while a program that has just started may still be compiling: for 30 s, and then while it computes.
   int64_t idle_ms() const { return idle_ms_; }
 
-  // What the programs' starts took, each up to its first request: the time limit is so much later.
-  // 0 until one of them has sent a request.
-  int64_t start_up_ms() const { return has_request_ ? start_up_ms_ : 0; }
+  // The time limit is so much later, because the programs could not use this time:
+  //   - each start up to its first request
+  //   - the longest pause that is allowed after each planned error or delay. So the number of
+  //     rejections has no bearing on the time limit
+  //   - waits for the broker, up to one time limit in all
+  // It is 0 until a program has sent a request.
+  int64_t excused_ms() const { return has_request_ ? excused_ms_ : 0; }
 
   // The programs have made a step a moment ago.
   bool advances() const;
 
  private:
   int time_limit_s_;
+  int64_t pause_ms_max_;
+  size_t setbacks_ = 0;
+  int64_t pause_end_ms_ = 0;
+  int64_t waited_ms_ = 0;
   size_t steps_ = 0;
   int64_t progress_ms_ = 0;
   int64_t held_ms_ = 0;
   int64_t idle_ms_ = 0;
   int64_t looked_ms_ = 0;
-  int64_t start_up_ms_ = 0;
+  int64_t excused_ms_ = 0;
   bool has_request_ = false;
   std::vector<int64_t> started_ms_;  // by incarnation
   int64_t next_reminder_ms_ = 0;

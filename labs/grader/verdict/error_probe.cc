@@ -13,6 +13,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/effects.h"
+#include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
 namespace {
@@ -180,8 +181,12 @@ class ProbeRun {
     }
     Record rejected = *round.rejected;
     if (is_backing_off()) {
-      return not_reached(expected, msg("the program was waiting to send a rejected record again "
-                                       "when the run ended. Use shorter pauses between the tries"));
+      Finding finding = not_reached(
+          expected, msg("the program was waiting to send a rejected record again when the run "
+                        "ended. Keep each pause between two tries below {} s",
+                        find_lab(model_.run.lab)->idle_limit_s));
+      finding.is_up_to_program = true;
+      return finding;
     }
     Finding finding = fail_with(
         {.expected = expected,

@@ -234,6 +234,9 @@ Verdict judge(const History& history, std::string run_id) {
       verdict.findings.push_back(std::move(finding));
     }
     verdict.outcome = outcome_of(verdict.findings);
+    if (const Finding* open = verdict.decisive(); open != nullptr && open->is_up_to_program) {
+      verdict.trouble_source = TroubleSource::Program;
+    }
     if (!only_wrong_answers(verdict).empty()) {
       std::ranges::find(verdict.findings, Outcome::Fail, &Finding::outcome)->headline =
           msg("the program works, but a prediction in answers.txt is wrong or missing");

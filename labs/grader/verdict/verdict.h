@@ -46,6 +46,7 @@ struct Finding {
   Message headline = {};      // of a Fail: what happened. judge() takes the rule's if there is none
   bool waits_at_end = false;  // a Fail that is final unless a consumer goes back in the log
   bool is_diagnosed = false;  // the advice has evidence of its own, so it also holds after a crash
+  bool is_up_to_program = false;  // Inconclusive until the program changes, however often it is run
 };
 
 // How the learner's program ended (ending.h).

@@ -36,6 +36,7 @@ TEST(Action, HasTheWordsOfReleasedEvidence) {
       {LookupFailed{"outside", "broker"}, "outside looks up broker: there is no such name"},
       {Dialled{"inside", "broker:9092"}, "inside dials broker:9092"},
       {BeginProbe{"result"}, "One more input follows, and the broker rejects its result"},
+      {RefuseLookup{3}, "The registry refuses to look up a schema, attempt 3"},
       {ReplaceProgram{1}, "replace program 1 with a new start"},
       {DeliverCommit{"0", "3", "a: b"}, "the commit of producer 0 in epoch 3 arrives late: a: b"},
       {Note{"The intruder logs in"}, "The intruder logs in"}};

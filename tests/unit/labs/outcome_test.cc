@@ -145,7 +145,7 @@ TEST_F(ClosedOutcome, OneProgramsRequestDoesNotEndTheStartOfAnother) {
   for (const int64_t now_ms : {0, 20'000, 50'000}) {
     monitor.look(model_of(history_), {}, now_ms, true);
     EXPECT_EQ(monitor.idle_ms(), 0);
-    EXPECT_EQ(monitor.start_up_ms(), std::min<int64_t>(now_ms, 30'000));
+    EXPECT_EQ(monitor.excused_ms(), std::min<int64_t>(now_ms, 30'000));
     EXPECT_EQ(monitor.advances(), now_ms == 0);
   }
   history_.run.expected_errors = {1};

@@ -19,7 +19,7 @@ class PhasesTranscript : public HandMadeHistory, public testing::WithParamInterf
   std::vector<std::string> play(const std::string& line) {
     const kafka::test::TranscriptCommand command(line);
     if (command.verb == "start") {
-      phases_ = Phases(command.word(0) == "job", idle_limit_ms);
+      phases_ = Phases(command.word(0) == "job", idle_limit_ms, limit_ms);
       program(1, ProgramState::Is::Started);
     } else if (command.verb == "probe") {
       probe_.next_round.resize(command.word(0) == "planned" ? 1 : 0, action::BeginProbe{});
@@ -55,11 +55,11 @@ class PhasesTranscript : public HandMadeHistory, public testing::WithParamInterf
     monitor_.look(model, {}, ms, false);
     return names.at(std::to_underlying(
         phases_.decide(model, {.outcome = outcomes.at(standing), .probe = probe_},
-                       {ms * 1000, ms, monitor_.idle_ms(), limit_ms - ms}, true)));
+                       {ms * 1000, ms, monitor_.idle_ms()}, true)));
   }
 
   RunMonitor monitor_{limit_ms / 1000};
-  Phases phases_{false, idle_limit_ms};
+  Phases phases_{false, idle_limit_ms, limit_ms};
   ProbeActions probe_;
   int32_t epoch_ = 0;
 };

@@ -8,12 +8,17 @@
 //   deed TEXT                    a fixture records this
 //   write P TOPIC VALUE [transaction=ID] [with FAULT]
 //   commit P TOPIC OFFSET [with FAULT]
+//   init P ID TIMEOUT_MS         InitProducerId
+//   join P SESSION_MS [held]     JoinGroup; `release` answers the one that is held
 //   exit P STATUS
+//   repeat N COMMAND; COMMAND    does these commands N times
 //   wait MS                      only now does the loop notice what has happened
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <iterator>
 
+#include "labs/local/os/words.h"
+#include "protocol/api/11_join_group.h"
+#include "protocol/api/22_init_producer_id.h"
 #include "tests/support/transcript.h"
 #include "tests/unit/labs/loop/simulated_run.h"
 
@@ -32,6 +37,9 @@ class LoopTranscript : public SimulatedRun, public testing::WithParamInterface<s
     const size_t with = line.find(" with ");
     const TranscriptCommand command(line.substr(0, with));
     const std::string rest = line.substr(line.find(' ') + 1);
+    if (command.verb == "repeat") {
+      return repeat(std::stoi(command.word(0)), split_at(';', rest.substr(rest.find(' '))));
+    }
     if (command.verb == "run") {
       begin_run(command);
     } else if (command.verb == "lab") {
@@ -44,6 +52,8 @@ class LoopTranscript : public SimulatedRun, public testing::WithParamInterface<s
       asked_.push_back(parse_action(rest));
     } else if (command.verb == "deed") {
       deed(rest);
+    } else if (command.verb == "release") {
+      history_.exchanges.at(held_).sent_time_us = now_us_++;
     } else if (command.verb == "wait") {
       wait(std::stoll(rest));
     } else {
@@ -53,6 +63,16 @@ class LoopTranscript : public SimulatedRun, public testing::WithParamInterface<s
   }
 
  private:
+  std::vector<std::string> repeat(int times, const std::vector<std::string>& lines) {
+    std::vector<std::string> output;
+    for (; times > 0; --times) {
+      for (const std::string& line : lines) {
+        std::ranges::move(play(line.substr(1)), std::back_inserter(output));
+      }
+    }
+    return output;
+  }
+
   void play_program(const TranscriptCommand& command, const std::string& fault) {
     const int process = std::stoi(command.word(0));
     if (command.verb == "exit") {
@@ -63,6 +83,23 @@ class LoopTranscript : public SimulatedRun, public testing::WithParamInterface<s
             id.empty() ? std::nullopt : std::optional(id));
     } else if (command.verb == "commit") {
       commit("program", command.word(1), 0, std::stoll(command.word(2)));
+      sent_by(process, fault);
+    } else if (command.verb == "init") {
+      add("program",
+          kafka::InitProducerIdRequest{.transactional_id = command.word(1),
+                                       .transaction_timeout_ms = std::stoi(command.word(2))},
+          kafka::InitProducerIdResponse{}, 4);
+      sent_by(process, fault);
+    } else if (command.verb == "join") {
+      Exchange& join =
+          add("program",
+              kafka::JoinGroupRequest{.group_id = "g",
+                                      .session_timeout_ms = std::stoi(command.word(1))},
+              kafka::JoinGroupResponse{.protocol_name = "range", .member_id = "member"}, 5);
+      if (command.words.back() == "held") {
+        join.sent_time_us = 0;
+        held_ = join.frame - 1;
+      }
       sent_by(process, fault);
     } else {
       ADD_FAILURE() << "unknown command: " << command.verb;
@@ -131,6 +168,7 @@ class LoopTranscript : public SimulatedRun, public testing::WithParamInterface<s
   const ErrorProbe* probe_ = nullptr;
   Outcome rules_ = Outcome::Inconclusive;
   std::vector<Action> asked_;
+  size_t held_ = 0;
 };
 
 TEST_P(LoopTranscript, PlaysAsWritten) {

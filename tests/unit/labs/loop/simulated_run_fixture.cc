@@ -81,6 +81,7 @@ void SimulatedRun::write(int process, const std::string& topic, const std::strin
   const size_t colon = line.find(':');
   const std::string_view text = line;
   kafka::BatchBuilder builder;
+  builder.fields().transactional = transactional_id.has_value();
   builder.add(
       1000,
       colon == text.npos ? std::nullopt : std::optional(kafka::bytes_of(text.substr(0, colon))),
