@@ -26,10 +26,13 @@ using Kind = Difference::Kind;
 constexpr int shop = 1;
 constexpr int billing = 2;
 
-// Billing's first start may exit when the registry refuses a lookup.
+// Billing's first start may exit when the registry refuses a lookup. An exit in the error probe is
+// the probe's business.
 const Incarnation* exit_after_refusal(const Model& model) {
   const auto first = std::ranges::find(model.incarnations, billing, &Incarnation::program);
-  const bool has_exited = first != model.incarnations.end() && first->is == ProgramState::Is::Ended;
+  const bool has_exited = first != model.incarnations.end() &&
+                          first->is == ProgramState::Is::Ended &&
+                          first->ended_us < deed_time_us<action::BeginProbe>(model);
   return has_exited && has_refused_lookup(model) ? &*first : nullptr;
 }
 

@@ -63,7 +63,7 @@ struct RestartSilent {  // as a liveness probe would
   static constexpr const char* format = "restart the silent program {}";
   int program = 0;
 };
-struct RestartProgram {  // that has exited after a planned error
+struct RestartProgram {  // if its latest start has exited
   static constexpr const char* format = "start program {} again";
   int program = 0;
 };

@@ -22,7 +22,9 @@ void read_incarnations(Model& model) {
       model.incarnations.push_back({state->program, state->process, event.time_us});
     }
     for (Incarnation& one : model.incarnations) {
-      if (state != nullptr && one.program == state->program && one.ended_us == INT64_MAX) {
+      // The earliest releases recorded no process.
+      if (state != nullptr && one.program == state->program && one.ended_us == INT64_MAX &&
+          (state->process == 0 || state->process == one.process)) {
         one.is = state->is;
         one.status = state->status;
         const bool is_over = one.is == Is::Killed || one.is == Is::Stopped || one.is == Is::Ended;

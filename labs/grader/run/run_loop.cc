@@ -105,10 +105,10 @@ void RunLoop::begin_probe_round(const std::vector<Action>& actions) {
       {.kind = LoopCommand::Kind::Announce,
        .line = msg(
            "last check: the broker will reject a write. Your program may exit with that error")});
+  has_acted_ = true;
   for (const Action& due : actions) {
-    done_actions_.erase(to_text(due));  // The cue may have restarted that program, too.
+    supervisor_.carry_out(due);
   }
-  follow(actions);
 }
 
 // No program runs. Returns whether the cue or the probe may still start one.

@@ -1,6 +1,7 @@
 #include "labs/grader/run/supervisor.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "labs/grader/model/program_names.h"
@@ -86,11 +87,11 @@ void Supervisor::carry_out(const Action& due) {
   } else if (is_one_of<Note, BeginProbe>(due)) {
     commands_.push_back({.kind = Kind::Record, .action = due});
   } else if (const auto* again = std::get_if<RestartProgram>(&due)) {
-    size_t latest = children_.size() - 1;
-    while (latest > 0 && std::cmp_not_equal(children_[latest].act + 1, again->program)) {
-      --latest;
+    for (size_t start = 0; start < children_.size(); ++start) {
+      if (std::cmp_equal(children_[start].act + 1, again->program) && is_restartable(start)) {
+        restart_exited(start);
+      }
     }
-    restart_exited(latest);
   } else if (const auto* pause = std::get_if<SuspendProgramFor>(&due)) {
     signal(Kind::Suspend, alive_of(pause->program));
     commands_.push_back({.kind = Kind::Sleep, .sleep_ms = pause->ms});
@@ -112,8 +113,7 @@ void Supervisor::restart_rejected() {
     const Child& one = children_[start];
     const bool is_done =
         one.exit_status == blocked_exit_status || (plan_.in_turn && one.exit_status == 0);
-    if (one.exit_status && !is_done && !one.is_restarted &&
-        (one.is_rejected || restarts_left_ > 0)) {
+    if (is_restartable(start) && !is_done && (one.is_rejected || restarts_left_ > 0)) {
       restarts_left_ = std::max(restarts_left_ - 1, 0);
       restart_exited(start);
     }
@@ -132,6 +132,12 @@ Supervisor::Starts Supervisor::alive(const std::function<bool(const Child&)>& is
 
 Supervisor::Starts Supervisor::alive_of(int program) const {
   return alive([&](const Child& one) { return std::cmp_equal(one.act + 1, program); });
+}
+
+// It has exited by itself, and no later start has taken its place.
+bool Supervisor::is_restartable(size_t start) const {
+  return children_[start].exit_status && std::ranges::count(std::span(children_).subspan(start),
+                                                            children_[start].act, &Child::act) == 1;
 }
 
 // The start that sent the request, even if it has ended. The result is empty if that is not known.
@@ -184,6 +190,9 @@ bool Supervisor::signal_programs(const Action& due) {
 }
 
 void Supervisor::launch(size_t act) {
+  if (!alive_of(static_cast<int>(act) + 1).empty()) {
+    return;
+  }
   commands_.push_back({.kind = Kind::Launch, .act = act, .start = children_.size()});
   children_.push_back({.act = act});
 }

@@ -1,5 +1,6 @@
 // Supervisor: decides which programs of a run are started, killed, suspended and restarted. Faults,
-// cues and the error probe only ask for that. It is pure, and a part of the loop (run_loop.h).
+// cues and the error probe only ask for that, so no program ever has two starts that are alive. It is
+// pure, and a part of the loop (run_loop.h).
 //
 // Acts run in turn, each when the program of the one before has ended, or together. With a cue, only
 // the first act starts by itself. The faults stand for this:
@@ -62,6 +63,7 @@ class Supervisor {
 
   [[nodiscard]] Starts alive(const std::function<bool(const Child&)>& is_meant) const;
   [[nodiscard]] Starts alive_of(int program) const;
+  [[nodiscard]] bool is_restartable(size_t start) const;
   [[nodiscard]] Starts known_senders_of(const Fired& fired) const;
   [[nodiscard]] Starts senders_of(const Fired& fired) const;
   bool signal_programs(const Action& due);

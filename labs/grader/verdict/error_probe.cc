@@ -94,6 +94,14 @@ Model model_before(const Model& model, const Deed& deed) {
   return before;
 }
 
+// Release 0.9 could start a program that was alive once more, and then ended the run at its first try.
+bool was_started_twice(const Model& model) {
+  const auto overlap = [](const Incarnation& one, const Incarnation& next) {
+    return one.program == next.program && next.started_us < one.ended_us;
+  };
+  return std::ranges::adjacent_find(model.incarnations, overlap) != model.incarnations.end();
+}
+
 struct ProbeRound {
   const Deed* begin = nullptr;
   std::vector<ProbeInput> inputs;
@@ -328,7 +336,8 @@ std::optional<Finding> check_error_probe(const ErrorProbe& probe, const Model& m
   if (!model.end) {
     return awaits_reaction ? std::optional(not_reached(expected)) : std::nullopt;
   }
-  if (model.run.lab_version < probe.demands_reaction_from_version) {
+  if (model.run.lab_version < probe.demands_reaction_from_version ||
+      (has_begun && run.rounds().back().rejected != nullptr && was_started_twice(model))) {
     return std::nullopt;
   }
   if (awaits_reaction) {
