@@ -338,6 +338,9 @@ std::optional<Bytes> Redaction::on_request(uint64_t connection, uint64_t sequenc
   if (const int tokens = request ? bare_tokens_after(*request) : 0; tokens > 0) {
     bare_tokens_[connection] = tokens;
   }
+  if (!request) {  // a proxy passes an unknown API on, and its response may have a secret anywhere
+    awaited_[{connection, sequence}] = {.is_bare_token = true};
+  }
   RedactedRequest redacted =
       request && request->header.api_key == static_cast<int16_t>(ApiKey::Envelope)
           ? redact_envelope({frame, request->body, request->header.api_version})

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "broker/io/host.h"
+#include "labs/grader/proxy/request_head.h"
 #include "protocol/frame.h"
 
 namespace kraftlab {
@@ -15,6 +16,7 @@ namespace {
 using kafka::ApiKey;
 
 constexpr int64_t last_answers_max_ms = 2000;
+constexpr size_t warnings_max = 100;
 
 }  // namespace
 
@@ -83,15 +85,21 @@ void Proxy::drop_all() {
 }
 
 void Proxy::on_request(kafka::Caller& connection, uint64_t sequence, std::span<uint8_t> frame) {
-  const auto request = kafka::decode_request_frame(frame);
+  const auto request = read_request_head(frame);
   Client* client = request ? client_of(connection) : nullptr;
   if (client == nullptr) {
-    server_.close(connection.id, "no broker behind it, or an unknown request");
+    server_.close(connection.id, "no broker behind it, or no request header");
     return;
   }
-  if (is_answered(*request)) {
-    client->asked.push_back(
-        {sequence, static_cast<ApiKey>(request->header.api_key), request->header.api_version});
+  if (is_newer_than_known(request->key, request->version)) {
+    if (request->key == ApiKey::ApiVersions) {
+      reply(connection.id, sequence, api_versions_refusal(request->correlation_id));
+      return;
+    }
+    warn_once_of_newer(request->key, request->version);
+  }
+  if (request->has_response) {
+    client->asked.push_back({sequence, request->key, request->version});
   } else {
     server_.reply_nothing(connection.id, sequence);
   }
@@ -147,15 +155,28 @@ void Proxy::on_answer(uint64_t connection, std::span<uint8_t> frame) {
     drop(connection, "an answer that cannot be read");
     return;
   }
-  const std::span<const uint8_t> bytes = *changed ? std::span<const uint8_t>(**changed) : frame;
-  kafka::Writer answer = server_.take_writer(connection);
-  const size_t begin = kafka::begin_frame(answer);
-  answer.raw(bytes);
-  kafka::end_frame(answer, begin);
   const bool was_last = is_leaving && found->second.asked.empty();
-  server_.reply(connection, asked.sequence, std::move(answer));
+  reply(connection, asked.sequence, *changed ? std::span<const uint8_t>(**changed) : frame);
   if (was_last) {
     ended_.push_back(std::move(leaving_.extract(connection).mapped().upstream));
+  }
+}
+
+void Proxy::reply(uint64_t connection, uint64_t sequence, std::span<const uint8_t> frame) {
+  kafka::Writer answer = server_.take_writer(connection);
+  const size_t begin = kafka::begin_frame(answer);
+  answer.raw(frame);
+  kafka::end_frame(answer, begin);
+  server_.reply(connection, sequence, std::move(answer));
+}
+
+void Proxy::warn_once_of_newer(ApiKey key, int16_t version) {
+  if (warned_of_.size() < warnings_max && warned_of_.emplace(key, version).second) {
+    spdlog::warn(
+        "version {} of API {} ({}) is newer than kraftlab, so it is passed on but not shown. If "
+        "its response names a broker, the client may connect to that broker directly",
+        version, std::to_underlying(key), kafka::name(key));
+    spdlog::default_logger()->flush();
   }
 }
 

@@ -5,6 +5,9 @@
 //   client ──▶ Server (records, faults) ──▶ Proxy ──▶ Upstream ──▶ Apache Kafka
 //          ◀── the same, in order ◀── rewrite_answer ◀──────────┘
 //
+// Clients are offered only the versions that kraftlab can read. A client that sends a newer request
+// all the same is served, too: the request and its response are passed on as bytes.
+//
 // Thread: the loop's.
 #pragma once
 
@@ -13,9 +16,11 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "broker/io/event_loop.h"
@@ -88,6 +93,8 @@ class Proxy final : public kafka::RequestSink {
 
   Client* client_of(const kafka::Caller& connection);
   void on_answer(uint64_t connection, std::span<uint8_t> frame);
+  void reply(uint64_t connection, uint64_t sequence, std::span<const uint8_t> frame);
+  void warn_once_of_newer(kafka::ApiKey key, int16_t version);
   void drop(uint64_t connection, std::string_view reason);
   void finish_event();
   void drop_all();
@@ -99,6 +106,7 @@ class Proxy final : public kafka::RequestSink {
   std::map<uint64_t, Client> clients_;
   std::map<uint64_t, Client> leaving_;  // they are gone, and not all that they asked is answered
   std::vector<std::unique_ptr<Upstream>> ended_;  // until the event ends
+  std::set<std::pair<kafka::ApiKey, int16_t>> warned_of_;
 };
 
 }  // namespace kraftlab

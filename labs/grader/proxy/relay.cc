@@ -15,9 +15,10 @@
 #include <utility>
 
 #include "broker/client/broker_link.h"
-#include "protocol/api/00_produce.h"
+#include "labs/grader/proxy/request_head.h"
 #include "protocol/api/17_sasl_handshake.h"
 #include "protocol/api/36_sasl_authenticate.h"
+#include "protocol/frame.h"
 
 namespace kraftlab {
 namespace {
@@ -105,15 +106,13 @@ kafka::Result<> run_relay(int fd, const kafka::HostPort& address,
                                                   kafka::steady_clock_ms() + login_ms_max, -1));
   bool needs_login = security.sasl.has_value();
   while (const auto frame = next_relayed_frame(fd)) {
-    const auto request =
-        TRY(kafka::decode_request_frame(std::span(*frame).subspan(kafka::frame_size_bytes)));
-    const auto key = static_cast<kafka::ApiKey>(request.header.api_key);
-    if (key != kafka::ApiKey::ApiVersions && std::exchange(needs_login, false) &&
-        key != kafka::ApiKey::SaslHandshake) {
+    const auto request = TRY(read_request_head(std::span(*frame).subspan(kafka::frame_size_bytes)));
+    if (request.key != kafka::ApiKey::ApiVersions && std::exchange(needs_login, false) &&
+        request.key != kafka::ApiKey::SaslHandshake) {
       TRY(log_in_for_client(broker, *security.sasl));
     }
     TRY(broker.send(*frame, no_deadline));
-    if (is_answered(request)) {
+    if (request.has_response) {
       const auto answer = TRY(broker.receive(no_deadline));
       if (!write_to_upstream(fd, answer)) {
         break;
@@ -127,16 +126,6 @@ kafka::Result<> run_relay(int fd, const kafka::HostPort& address,
 }
 
 }  // namespace
-
-bool is_answered(const kafka::RequestFrame& request) {
-  if (request.header.api_key != static_cast<int16_t>(kafka::ApiKey::Produce)) {
-    return true;
-  }
-  kafka::Reader body(request.body);
-  const auto produce =
-      kafka::decode_prefix<kafka::ProduceRequest>(body, request.header.api_version);
-  return !produce || produce->acks != 0;
-}
 
 kafka::Result<int> start_relay(kafka::HostPort broker, ClientSecurity security) {
   std::array<int, 2> ends{};

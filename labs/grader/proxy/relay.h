@@ -10,7 +10,6 @@
 #include <memory>
 
 #include "broker/client/network_config.h"
-#include "protocol/frame.h"
 #include "protocol/result.h"
 
 namespace kraftlab {
@@ -20,8 +19,5 @@ using ClientSecurity = std::shared_ptr<const kafka::NetworkConfig>;
 
 // Returns the Upstream's socket. When that closes, the thread passes on what is left, and ends.
 kafka::Result<int> start_relay(kafka::HostPort broker, ClientSecurity security);
-
-// A Produce with acks=0 has no answer.
-bool is_answered(const kafka::RequestFrame& request);
 
 }  // namespace kraftlab

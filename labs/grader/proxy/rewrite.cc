@@ -1,7 +1,9 @@
 #include "labs/grader/proxy/rewrite.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "broker/base/check.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/03_metadata.h"
@@ -21,10 +23,29 @@ using kafka::Result;
 
 constexpr auto unsupported_version = static_cast<int16_t>(kafka::ErrorCode::UnsupportedVersion);
 
+// Many versions only add an error code or a field of the request, and leave the response as it was.
+template <class Message>
+bool has_newest_known_layout(std::span<const uint8_t> frame) {
+  constexpr int16_t version = Message::max_version;
+  const auto parts = kafka::decode_response_frame(frame, Message::key, version);
+  if (!parts) {
+    return false;
+  }
+  const auto message = kafka::decode<Message>(parts->body, version);
+  return message &&
+         std::ranges::equal(kafka::encode(*message, version).value_or(Bytes{}), parts->body);
+}
+
 // Decodes, lets `change` work, and encodes again if it says that it changed something.
 template <class Message, class Change>
 Result<std::optional<Bytes>> changed(int16_t version, std::span<const uint8_t> frame,
                                      Change change) {
+  if (version > Message::max_version) {
+    if (!has_newest_known_layout<Message>(frame)) {
+      return std::nullopt;
+    }
+    version = Message::max_version;
+  }
   const auto parts = TRY(kafka::decode_response_frame(frame, Message::key, version));
   auto message = TRY(kafka::decode<Message>(parts.body, version));
   if (!change(message)) {
@@ -84,6 +105,17 @@ Result<std::optional<Bytes>> rewrite_versions(int16_t version, std::span<const u
 }
 
 }  // namespace
+
+Bytes api_versions_refusal(int32_t correlation_id) {
+  const kafka::VersionRange known = kafka::api_info(ApiKey::ApiVersions).described;
+  kafka::ApiVersionsResponse refusal;
+  refusal.error_code = unsupported_version;
+  refusal.api_keys = {{std::to_underlying(ApiKey::ApiVersions), known.min, known.max}};
+  kafka::Writer out;
+  kafka::encode_response_header(ApiKey::ApiVersions, 0, correlation_id, out);
+  CHECK(kafka::encode(refusal, 0, out), "version 0 has all fields of the refusal");
+  return out.take();
+}
 
 Result<std::optional<Bytes>> rewrite_answer(ApiKey key, int16_t version,
                                             std::span<const uint8_t> frame,

@@ -25,9 +25,13 @@ struct Advertised {
 using AddressBook = std::function<Advertised(int32_t node, const Advertised& theirs)>;
 
 // The answer (header and body) with every broker's address replaced; nothing when it may pass as it
-// is. Fails when the answer cannot be read.
+// is. Fails when the answer cannot be read, unless its version is newer than kraftlab.
 kafka::Result<std::optional<kafka::Bytes>> rewrite_answer(kafka::ApiKey key, int16_t version,
                                                           std::span<const uint8_t> frame,
                                                           const AddressBook& told);
+
+// The response (header and body) to an ApiVersions request that is newer than kraftlab. As from a
+// broker of Kafka 4.3, it has the error UNSUPPORTED_VERSION and the versions to retry with.
+kafka::Bytes api_versions_refusal(int32_t correlation_id);
 
 }  // namespace kraftlab
