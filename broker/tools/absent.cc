@@ -22,6 +22,13 @@ constexpr auto zookeeper_scripts = std::to_array<Absent>({
      "Kafka has run without ZooKeeper since 4.0; permissions are set by bin/kafka-acls.sh there"},
     {"kafka-preferred-replica-election",
      "its successor in Kafka is bin/kafka-leader-election.sh --election-type preferred"},
+    {"kafka-consumer-offset-checker",
+     "its successor in Kafka is bin/kafka-consumer-groups.sh --describe --group GROUP"},
+    {"kafka-simple-consumer-shell",
+     "its successor in Kafka is bin/kafka-console-consumer.sh --partition 0 --offset earliest"},
+    {"kafka-mirror-maker",
+     "its successor in Kafka is bin/connect-mirror-maker.sh, which is not part of this "
+     "distribution"},
 });
 
 constexpr auto not_built = std::to_array<Absent>({
@@ -31,9 +38,7 @@ constexpr auto not_built = std::to_array<Absent>({
     {"kafka-e2e-latency", "performance tests of clients"},
     {"kafka-jmx", "JMX"},
     {"kafka-metadata-shell", "the metadata shell (kafka-dump-log.sh prints the same records)"},
-    {"kafka-mirror-maker", "MirrorMaker"},
     {"kafka-replica-verification", "the comparison of replicas"},
-    {"kafka-run-class", "Java classes"},
     {"kafka-share-consumer-perf-test", "performance tests of share groups"},
     {"kafka-verifiable-share-consumer", "system tests of clients"},
     {"trogdor", "fault injection of Kafka's own system tests"},

@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "broker/client/common/console.h"
+#include "broker/tools/common/old_options.h"
 #include "broker/tools/tools.h"
 
 namespace kafka {
@@ -45,12 +46,19 @@ int list_tools() {
   return 1;
 }
 
-int run(std::string_view name, const Words& words) {
+int run(std::string_view name, Words words) {
+  if (!replace_removed_options(name, words)) {
+    return 1;
+  }
   if (const auto status = run_with_zookeeper(name, words)) {
     return *status;
   }
   if (const Tool* tool = find_tool(name)) {
-    return tool->run(words);
+    const int status = tool->run(words);
+    if (has_option_word(words, "help")) {
+      print_removed_options(name);
+    }
+    return status;
   }
   if (explain_absent_tool(name, words)) {
     return 1;

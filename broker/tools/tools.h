@@ -56,6 +56,11 @@ int run_verifiable_producer(const Words& words);
 int run_verifiable_consumer(const Words& words);
 int run_streams_groups(const Words& words);
 int run_streams_application_reset(const Words& words);
+int run_class(const Words& words);
+
+// Replaces the options that Kafka 4 has removed (common/old_names.h), with a warning on stderr for
+// each. Returns false if an option has no replacement; stderr then says what to do.
+bool replace_removed_options(std::string_view tool, Words& words);
 
 // Names that Kafka has or had and that are not here: one sentence that says what to do instead.
 // True when the name is known to it.
@@ -63,6 +68,6 @@ bool explain_absent_tool(std::string_view name, const Words& words);
 
 // Runs a command with --zookeeper as its Kafka 4 command, and returns the exit status. nullopt if
 // the words have no --zookeeper, or the tool never took it.
-std::optional<int> run_with_zookeeper(std::string_view tool, const Words& words);
+std::optional<int> run_with_zookeeper(std::string_view tool, const Words& given);
 
 }  // namespace kafka

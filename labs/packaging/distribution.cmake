@@ -1,6 +1,6 @@
 # The distribution tree, build/kafka, laid out like Apache Kafka's:
-#   bin/     scripts under Kafka's names, a few lines of sh each; in windows/, their .bat files;
-#            in runtime/, what starts Java
+#   bin/     scripts under Kafka's names, with and without .sh, a few lines of sh each; in windows/,
+#            their .bat files; in runtime/, what starts Java
 #   libs/    the programs that they run, the console, its diagnoses and the schema registry
 #   config/  broker.properties, controller.properties, server.properties, ...
 # It holds no absolute path, so that it can be copied to /opt/kafka as it is.
@@ -17,15 +17,16 @@ set(TOOL_SCRIPTS
     kafka-share-groups kafka-console-share-consumer kafka-acls kafka-delegation-tokens
     kafka-leader-election kafka-reassign-partitions kafka-features kafka-transactions
     kafka-producer-perf-test kafka-consumer-perf-test kafka-verifiable-producer
-    kafka-verifiable-consumer kafka-streams-application-reset kafka-streams-groups
+    kafka-verifiable-consumer kafka-streams-application-reset kafka-streams-groups kafka-run-class
     # gone with ZooKeeper
     zookeeper-server-stop zookeeper-shell zookeeper-security-migration
-    kafka-preferred-replica-election
+    kafka-preferred-replica-election kafka-consumer-offset-checker kafka-simple-consumer-shell
+    kafka-mirror-maker
     # not built
     connect-mirror-maker connect-plugin-path
     kafka-client-metrics kafka-e2e-latency
-    kafka-jmx kafka-metadata-shell kafka-mirror-maker kafka-replica-verification
-    kafka-run-class kafka-share-consumer-perf-test
+    kafka-jmx kafka-metadata-shell kafka-replica-verification
+    kafka-share-consumer-perf-test
     kafka-verifiable-share-consumer trogdor)
 
 set(TREE_FILES)
@@ -37,8 +38,21 @@ function(tree_file source target)
 endfunction()
 
 set(SCRIPTS ${CMAKE_SOURCE_DIR}/broker/tools/bin)
-tree_file(${SCRIPTS}/kafka-server-start.sh bin/kafka-server-start.sh)
-tree_file(${SCRIPTS}/kafka-server-start.sh bin/zookeeper-server-start.sh)
+
+# Confluent's and Homebrew's tools have no .sh. That name is a copy, because a wheel holds no links.
+function(tree_scripts source)
+  foreach(name ${ARGN})
+    tree_file(${source} bin/${name}.sh)
+    tree_file(${source} bin/${name})
+    tree_file(${SCRIPTS}/windows/kafka-tool.bat bin/windows/${name}.bat)
+  endforeach()
+  set(TREE_FILES ${TREE_FILES} PARENT_SCOPE)
+endfunction()
+
+set(RUNTIME ${CMAKE_SOURCE_DIR}/labs/runtime)
+tree_scripts(${SCRIPTS}/kafka-server-start.sh kafka-server-start zookeeper-server-start)
+tree_scripts(${SCRIPTS}/kafka-tool.sh ${TOOL_SCRIPTS})
+tree_scripts(${RUNTIME}/connect/connect-worker.sh connect-distributed connect-standalone)
 set(REGISTRY_SCRIPTS ${CMAKE_SOURCE_DIR}/labs/schema_registry/bin)
 foreach(name schema-registry-start schema-registry-stop)
   tree_file(${REGISTRY_SCRIPTS}/${name} bin/${name})
@@ -47,19 +61,9 @@ foreach(format avro protobuf json-schema)
   tree_file(${REGISTRY_SCRIPTS}/schema-tool bin/kafka-${format}-console-producer)
   tree_file(${REGISTRY_SCRIPTS}/schema-tool bin/kafka-${format}-console-consumer)
 endforeach()
-foreach(name ${TOOL_SCRIPTS})
-  tree_file(${SCRIPTS}/kafka-tool.sh bin/${name}.sh)
-endforeach()
-set(RUNTIME ${CMAKE_SOURCE_DIR}/labs/runtime)
-foreach(name connect-distributed connect-standalone)
-  tree_file(${RUNTIME}/connect/connect-worker.sh bin/${name}.sh)
-endforeach()
 file(GLOB JAVA_FILES CONFIGURE_DEPENDS RELATIVE ${RUNTIME} ${RUNTIME}/java/*.txt ${RUNTIME}/java/*.java)
 foreach(file bin/lab-java ${JAVA_FILES})
   tree_file(${RUNTIME}/${file} bin/runtime/${file})
-endforeach()
-foreach(name kafka-server-start zookeeper-server-start connect-distributed connect-standalone ${TOOL_SCRIPTS})
-  tree_file(${SCRIPTS}/windows/kafka-tool.bat bin/windows/${name}.bat)
 endforeach()
 foreach(name hand-over.cmd from-windows)
   tree_file(${SCRIPTS}/windows/${name} bin/windows/${name})

@@ -30,6 +30,7 @@ def test_a_first_message_needs_no_more(young_tree, tmp_path, monkeypatch):
         read = run("kafka-console-consumer", "--topic", "hello", "--from-beginning", "--max-messages", "1")
         assert read.stdout == "Hello, Kafka\n"
         assert "hello\n" in run("kafka-topics", "--list").stdout
+        assert nodes.tool("kafka-topics", "--version").stderr == ""
         assert not (young_tree / "../libs/kafka-tools").exists()
         later = run("kafka-get-offsets", "--topic", "hello")
         assert (later.stdout, later.stderr) == ("hello:0:1\n", "lab build\n")

@@ -79,6 +79,9 @@ def test_the_other_tools_look_the_brokers_up(cluster):
     assert "console-consumer-" in check("kafka-consumer-groups", *at, "--list")
     for both in ((), ("--bootstrap-server", bootstrap)):
         assert check("kafka-reassign-partitions", *at, *both, "--list") == "No partition reassignments found.\n"
+    acls = run("kafka-acls", "--authorizer-properties", f"zookeeper.connect={address}", "--list")
+    assert f"kafka-acls.sh --bootstrap-server {bootstrap} --list" in acls.err
+    assert "SecurityDisabledException" in acls.out + acls.err  # this broker has no authorizer
     elected = run("kafka-preferred-replica-election", *at)
     assert elected.code == 0
     assert "kafka-leader-election.sh --bootstrap-server" in elected.err

@@ -11,8 +11,8 @@ while [ -L "$self" ]; do
   case $link in /*) self=$link ;; *) self=${self%/*}/$link ;; esac
 done
 case $self in */*) base=${self%/*}/.. ;; *) base=.. ;; esac
-case $self in
-  *zookeeper-server-start.sh) kind=zookeeper out=zookeeper.out ;;
+case ${self%.sh} in
+  *zookeeper-server-start) kind=zookeeper out=zookeeper.out ;;
   *) kind=server out=kafkaServer.out ;;
 esac
 

@@ -32,6 +32,7 @@ std::span<const Tool> more_tools() {
        "list, describe, reset and delete streams groups"},
       {"kafka-streams-application-reset", run_streams_application_reset,
        "reset a Kafka Streams application"},
+      {"kafka-run-class", run_class, "run the tool that a Java class of Kafka stands for"},
       {"zookeeper-shell", run_zookeeper_shell, "read the metadata as ZooKeeper's tree"},
       {"cub", run_cub, "wait for a cluster, as in Confluent's images"},
   });

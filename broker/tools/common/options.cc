@@ -9,6 +9,7 @@
 
 #include "broker/client/common/console.h"
 #include "broker/client/common/text.h"
+#include "broker/tools/common/old_names.h"
 
 namespace kafka {
 
@@ -235,6 +236,11 @@ std::string OptionParser::table() const {
 }
 
 std::optional<std::string> OptionParser::closest(std::string_view misspelt) const {
+  for (const RemovedOption& old : removed_options) {  // a habit from another tool
+    if (old.name == misspelt && find(old.instead) != nullptr) {
+      return std::string(old.instead);
+    }
+  }
   std::vector<std::string> names;
   for (const OptionSpec& spec : specs_) {
     names.push_back(spec.name);

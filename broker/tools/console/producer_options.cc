@@ -40,7 +40,6 @@ OptionParser producer_option_parser() {
   OptionParser parser("Sends each line of its input to a topic, as one record.");
   parser.value("topic", "name", "The topic. Required.")
       .value("bootstrap-server", "host:port,...", "Brokers to ask first. Required.")
-      .value("broker-list", "host:port,...", "The old name of --bootstrap-server.")
       .repeated("command-property", "key=value", "A property of the producer.")
       .deprecated("producer-property")
       .value("command-config", "file", "Properties of the producer.")
@@ -74,15 +73,10 @@ OptionParser producer_option_parser() {
 }
 
 std::optional<std::string> producer_options_complaint(const Options& options) {
-  if (auto missing = missing_option(options, {"topic"})) {
+  if (auto missing = missing_option(options, {"topic", "bootstrap-server"})) {
     return missing;
   }
-  if (!options.has("bootstrap-server") && !options.has("broker-list")) {
-    return missing_option(options, {"bootstrap-server"});
-  }
-  const auto address =
-      options.text("bootstrap-server").value_or(options.text_or("broker-list", ""));
-  if (!parse_bootstrap(address)) {
+  if (!parse_bootstrap(options.text_or("bootstrap-server", ""))) {
     return "Please provide valid host:port like host1:9091,host2:9092\n ";
   }
   return std::nullopt;
@@ -94,16 +88,12 @@ void print_producer_warnings(const Options& options) {
         "Warning: --max-partition-memory-bytes is deprecated and will be removed in Apache "
         "Kafka 5.0. Use --batch-size instead.\n");
   }
-  if (options.has("broker-list")) {
-    fmt::print(stderr, "Warning: --broker-list is gone from Kafka 4; use --bootstrap-server.\n");
-  }
 }
 
 ToolResult<ClientProperties> producer_properties(const Options& options) {
   const auto from_file = TRY(file_properties(options.text("command-config")));
   ClientProperties properties = overridden(from_file, options.all("command-property"));
-  properties["bootstrap.servers"] =
-      options.text("bootstrap-server").value_or(options.text_or("broker-list", ""));
+  properties["bootstrap.servers"] = options.text_or("bootstrap-server", "");
   properties.try_emplace("client.id", "console-producer");
   if (options.has("compression-codec")) {
     properties["compression.type"] = options.text_or("compression-codec", "gzip");

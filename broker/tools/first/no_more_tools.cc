@@ -7,7 +7,7 @@ std::span<const Tool> more_tools() {
   return {};
 }
 
-std::optional<int> run_with_zookeeper(std::string_view /*tool*/, const Words& /*words*/) {
+std::optional<int> run_with_zookeeper(std::string_view /*tool*/, const Words& /*given*/) {
   return std::nullopt;
 }
 

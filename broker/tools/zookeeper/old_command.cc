@@ -11,6 +11,7 @@
 #include "broker/base/shell_quote.h"
 #include "broker/client/common/console.h"
 #include "broker/client/common/text.h"
+#include "broker/tools/common/old_options.h"
 #include "broker/tools/common/topic_filter.h"
 #include "broker/tools/console/extensions.h"
 #include "broker/tools/tools.h"
@@ -22,6 +23,7 @@ namespace {
 
 constexpr auto tools_with_zookeeper = std::to_array<Tool>({
     {"kafka-topics", run_topics, {}},
+    {"kafka-acls", run_acls, {}},
     {"kafka-configs", run_configs, {}},
     {"kafka-console-consumer", run_console_consumer, {}},
     {"kafka-consumer-groups", run_consumer_groups, {}},
@@ -36,14 +38,8 @@ struct ModernCommand {
   Words words;
 };
 
-// Whether the word is --NAME or --NAME=VALUE. Kafka's tools take one dash, too.
 bool is_option_word(std::string_view word, std::string_view name) {
-  const size_t dashes = word.starts_with("--") ? 2 : word.starts_with('-') ? 1 : 0;
-  return dashes > 0 && word.substr(0, word.find('=')).substr(dashes) == name;
-}
-
-bool has_option_word(const Words& words, std::string_view name) {
-  return std::ranges::any_of(words, [&](const auto& word) { return is_option_word(word, name); });
+  return option_name_in(word) == name;
 }
 
 // Removes the option from `words`, wherever it occurs, and returns its values.
@@ -66,6 +62,19 @@ Words take_option(Words& words, std::string_view name) {
 
 Words values_of_option(Words words, std::string_view name) {
   return take_option(words, name);
+}
+
+// kafka-acls.sh named ZooKeeper with --authorizer-properties zookeeper.connect=ADDRESS.
+Words with_zookeeper_option(Words words) {
+  constexpr std::string_view key = "zookeeper.connect=";
+  Words rest = words;
+  for (const std::string& property : take_option(rest, "authorizer-properties")) {
+    if (property.starts_with(key)) {
+      words = rest;
+      words.insert(words.begin(), {"--zookeeper", property.substr(key.size())});
+    }
+  }
+  return words;
 }
 
 // --bootstrap-server takes the place of --zookeeper, unless the command has both.
@@ -241,7 +250,8 @@ bool replace_zookeeper_option(std::string_view script, Words& words) {
   return commands.has_value();
 }
 
-std::optional<int> run_with_zookeeper(std::string_view tool, const Words& words) {
+std::optional<int> run_with_zookeeper(std::string_view tool, const Words& given) {
+  const Words words = tool == "kafka-acls" ? with_zookeeper_option(given) : given;
   const auto find = [](std::string_view name) {
     return std::ranges::find(tools_with_zookeeper, name, &Tool::name);
   };

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <set>
 #include <sstream>
 
 #include "labs/local/os/text_file.h"
@@ -23,19 +24,31 @@ std::string refusal(const std::string& tool) {
       tool, called_file);
 }
 
+// Each tool has a name with .sh and one without, and kafka-run-class can start any tool.
+std::set<std::string> ways_to_start(std::vector<std::string> tools) {
+  tools.emplace_back("kafka-run-class");
+  std::set<std::string> names;
+  for (const std::string& tool : tools) {
+    const std::string stem = tool.ends_with(".sh") ? tool.substr(0, tool.size() - 3) : tool;
+    names.insert({stem, stem + ".sh"});
+  }
+  return names;
+}
+
 }  // namespace
 
 Result<> fill_shelf(const fs::path& shelf, const fs::path& dist,
                     const std::vector<std::string>& hidden) {
+  const std::set<std::string> refused = ways_to_start(hidden);
   std::error_code error;
   fs::create_directories(shelf, error);
   for (const auto& tool : fs::directory_iterator(fs::absolute(dist / "bin"), error)) {
     const std::string name = tool.path().filename().string();
-    if (!error && std::ranges::find(hidden, name) == hidden.end()) {
+    if (!error && !refused.contains(name)) {
       fs::create_symlink(tool.path(), shelf / name, error);
     }
   }
-  for (const std::string& name : hidden) {
+  for (const std::string& name : refused) {
     TRY(write_run_file(shelf / name, refusal(name)));
     if (!error) {
       fs::permissions(shelf / name, fs::perms::owner_all, error);

@@ -4,7 +4,7 @@
 set -euo pipefail
 self=$(readlink -f "$0")
 name=${self##*/}
-if [[ $name == connect-standalone.sh ]]; then
+if [[ ${name%.sh} == connect-standalone ]]; then
   main=ConnectStandalone files='connect-standalone.properties [connector1.properties ...]'
 else
   main=ConnectDistributed files=connect-distributed.properties

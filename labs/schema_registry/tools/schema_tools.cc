@@ -68,19 +68,6 @@ void rename_deprecated_options(kafka::Words& words, const std::string& role) {
   }
 }
 
-// Tutorials for Confluent's tools have these. The warnings are like that of --broker-list.
-void replace_removed_options(kafka::Words& words) {
-  if (std::erase(words, "--new-consumer") > 0) {
-    fmt::print(stderr, "Warning: --new-consumer is gone from Kafka 4; leave it out.\n");
-  }
-  for (std::string& word : words) {
-    if (word.substr(0, word.find('=')) == "--whitelist") {
-      word.replace(0, word.find('='), "--include");
-      fmt::print(stderr, "Warning: --whitelist is gone from Kafka 4; use --include.\n");
-    }
-  }
-}
-
 // Removes a --line-reader of Confluent's, and returns the type of schema that it reads.
 std::optional<std::string> take_line_reader(kafka::Words& words) {
   for (const auto& [name, type] : {std::pair{"Avro", "AVRO"},
@@ -101,13 +88,13 @@ std::optional<std::string> take_line_reader(kafka::Words& words) {
 
 int run_console_tool(std::string_view tool, std::string type, const std::string& role,
                      kafka::Words words) {
+  if (!kafka::replace_removed_options("kafka-console-" + role, words)) {
+    return 1;
+  }
   if (role == "producer") {
     type = take_line_reader(words).value_or(type);
-  } else {
-    replace_removed_options(words);
-    if (!kafka::replace_zookeeper_option(tool, words)) {
-      return 1;
-    }
+  } else if (!kafka::replace_zookeeper_option(tool, words)) {
+    return 1;
   }
   rename_deprecated_options(words, role);
   const int status =
