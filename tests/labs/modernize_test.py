@@ -13,6 +13,7 @@ from support.folders import BUILD, DIST, ROOT
 from support.grading import kraftlab
 
 OLD = ROOT / "tests/old_files"
+FORMAT = f"format --ignore-formatted --standalone -t {nodes.CLUSTER_ID} -c"
 IMAGE = "apache/kafka:4.3.0"
 
 
@@ -115,7 +116,11 @@ kafka-configs.sh --zookeeper localhost:2181 --entity-type topics --entity-name o
 echo 'it works' | kafka-console-producer.sh --broker-list localhost:9092 --topic old
 kafka-console-consumer.sh --zookeeper=localhost:2181 --new-consumer --topic old \\
   --from-beginning --max-messages 1
-kafka-run-class.sh kafka.tools.GetOffsetShell --broker-list localhost:9092 --topic old --time -1
+kafka-run-class.sh kafka.tools.GetOffsetShell --broker-list localhost:9092 --topic old --time -1 --offsets 1
+kafka-topics.sh --zookeeper localhost:2181 --create --topic small --config segment.bytes=1000000
+kafka-topics.sh --zookeeper localhost:2181 --alter --topic=small --config cleanup.policy=compact,delete
+kafka-consumer-perf-test.sh --broker-list localhost:9092 --topic old --messages 1 --threads 1
+kafka-simple-consumer-shell.sh --broker-list localhost:9092 --topic old --partition 0 --offset -1 --max-messages 0
 """
 
 
@@ -141,11 +146,60 @@ def test_a_command_without_a_replacement_says_so(tmp_path):
     ("kafka-consumer-offset-checker.sh --zookeeper zoo --group g --topic t",
      "kafka-consumer-groups.sh --describe --bootstrap-server localhost:9092 --group g"),
     ("bin/zookeeper-server-start.sh zookeeper.properties & bin/kafka-server-start.sh server.properties",
-     "bin/kafka-storage.sh format --ignore-formatted --standalone -t $(bin/kafka-storage.sh random-uuid) "
-     "-c config/server.properties && bin/kafka-server-start.sh server.properties"),
+     f"bin/kafka-storage.sh {FORMAT} server.properties && bin/kafka-server-start.sh server.properties"),
+    ('"$HOME"/bin/zookeeper-server-start -daemon "/my etc/zookeeper.properties"',
+     f'"$HOME"/bin/kafka-storage {FORMAT} "/my etc/server.properties"'),
+    (r"..\..\bin\kafka-run-class.bat kafka.tools.DumpLogSegments --files x", r"..\..\bin\kafka-dump-log.bat --files x"),
+    ("kafka-run-class org.apache.kafka.tools.VerifiableProducer --broker-list b:1",
+     "kafka-run-class org.apache.kafka.tools.VerifiableProducer --bootstrap-server b:1"),
+    ("docker exec -it kafka-cluster kafka-get-offsets --broker-list b:1",
+     "docker exec -it kafka-cluster /opt/kafka/bin/kafka-get-offsets.sh --bootstrap-server b:1"),
+    ("kafka-acls --authorizer a.B --authorizer-properties zookeeper.connect=zoo --remove --force",
+     "kafka-acls --bootstrap-server localhost:9092 --remove --force"),
+    ("kafka-preferred-replica-election --zookeeper zoo --path-to-json-file x",
+     "kafka-leader-election --election-type preferred --bootstrap-server localhost:9092 --path-to-json-file x"),
+    ("kafka-streams-application-reset --zookeeper zoo --bootstrap-servers b:1 --execute > log",
+     "kafka-streams-application-reset --bootstrap-server b:1 > log"),
+    (r'kafka-console-consumer --formatter "kafka.coordinator.group.GroupMetadataManager\$OffsetsMessageFormatter"',
+     'kafka-console-consumer --formatter "org.apache.kafka.tools.consumer.OffsetsMessageFormatter"'),
+    ("kafka-topics --zookeeper zoo --create --config segment.bytes=$SIZE --config $MORE",
+     "kafka-topics --bootstrap-server localhost:9092 --create --config segment.bytes=$SIZE --config $MORE"),
 ])
 def test_a_command_is_translated(old, new, tmp_path):
     assert modernize(tmp_path, stdin=old).splitlines()[-1] == new
+
+
+@pytest.mark.parametrize("old, new, left_out", [
+    ("kafka-topics --create --config segment.bytes=1000000 --topic t", "kafka-topics --create --topic t",
+     "segment.bytes=1000000"),
+    ("kafka-topics --create --config=message.format.version=0.10.0", "kafka-topics --create", "message.format.version"),
+    ("kafka-configs --topic t --add-config 'cleanup.policy=[compact,delete],segment.bytes=100'",
+     "kafka-configs --topic t --add-config 'cleanup.policy=[compact,delete]'", "segment.bytes=100"),
+    ("kafka-configs --entity-type=brokers --add-config=log.segment.bytes=100,plugin.size=1",
+     "kafka-configs --entity-type=brokers --add-config=plugin.size=1", "log.segment.bytes=100"),
+    ("kafka-server-start s.properties --override zookeeper.connect=zoo", "kafka-server-start s.properties", "zoo"),
+    ("kafka-console-consumer --blacklist logs --from-beginning", "kafka-console-consumer --from-beginning", "logs"),
+    ("kafka-run-class kafka.tools.ExportZkOffsets --group g", "true", "ExportZkOffsets --group g"),
+])
+def test_what_kafka_4_rejects_moves_into_a_mark(old, new, left_out, tmp_path):
+    comments, _, command = modernize(tmp_path, stdin=old).rpartition("\n")
+    assert command == new and "NOT TRANSLATED" in comments and left_out in comments
+
+
+def test_a_batch_file_gets_commands_of_its_own_shell(tmp_path):
+    old = [r'start "ZK" %K%\bin\windows\zookeeper-server-start.bat ..\..\config\zookeeper.properties',
+           "call kafka-topics.bat --list ^", "  --zookeeper localhost:2181", "call zookeeper-server-stop.bat"]
+    (tmp_path / "start.cmd").write_text("\r\n".join(old))
+    assert [line for line in modernize(tmp_path, tmp_path / "start.cmd").splitlines() if line[:4] != "REM "] == [
+        rf"call %K%\bin\windows\kafka-storage.bat {FORMAT} ..\..\config\server.properties",
+        "call kafka-topics.bat --list ^", "  --bootstrap-server localhost:9092", "cd ."]
+
+
+def test_the_start_of_zookeeper_can_run_twice(tmp_path):
+    nodes.Kraftlab(tmp_path, format_options=["--standalone"]).write_properties()
+    script = modernize(tmp_path, stdin=f"{DIST}/bin/zookeeper-server-start.sh {tmp_path}/zookeeper.properties\n")
+    done = nodes.run(["bash", "-ec", script * 2])
+    assert done.returncode == 0 and (tmp_path / "data/meta.properties").exists(), done.stderr
 
 
 def test_a_command_is_taken_as_it_was_typed(tmp_path):

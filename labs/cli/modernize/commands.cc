@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <span>
 
+#include "broker/base/text.h"
+#include "broker/tools/common/old_names.h"
+#include "labs/cli/modernize/command_options.h"
 #include "labs/cli/modernize/shell_words.h"
 #include "labs/cli/modernize/text_changes.h"
 #include "labs/cli/modernize/tool_tables.h"
@@ -14,10 +17,13 @@ namespace {
 
 using namespace tool_tables;
 
+// With a random id, kafka-storage would refuse the folder when the script runs a second time.
+constexpr std::string_view fixed_cluster_id = "5L6g3nShT-eMCtK--X86sw";
+
 // "bin/kafka-topics.sh" -> "kafka-topics"; so for .bat and Windows' slashes.
 std::string tool_name(std::string_view word) {
   std::string name(word.substr(word.find_last_of("/\\") + 1));
-  for (const std::string_view ending : {".sh", ".bat"}) {
+  for (const std::string_view ending : {".sh", ".bat", ".cmd"}) {
     if (name.ends_with(ending)) {
       name.resize(name.size() - ending.size());
     }
@@ -32,7 +38,8 @@ auto* entry_of(const Table& table, Member member, std::string_view name) {
 }
 
 bool is_tool(std::string_view name) {
-  return std::ranges::find(tools, name) != tools.end() || name == "cub" ||
+  return entry_of(kafka::main_classes, &kafka::MainClass::script, name) != nullptr ||
+         std::ranges::count(tools_without_class, name) > 0 ||
          entry_of(successors, &Successor::old_tool, name) != nullptr ||
          entry_of(gone, &Gone::tool, name) != nullptr;
 }
@@ -61,13 +68,18 @@ bool only_shows_text(std::span<const ShellWord> words) {
 // One command: the words between two separators.
 class CommandChange {
  public:
-  CommandChange(std::span<const ShellWord> words, std::string_view broker, Place place,
-                TextChanges& changes, Rewritten& result)
-      : words_(words), broker_(broker), place_(place), changes_(changes), result_(result) {}
+  CommandChange(std::string_view text, std::span<const ShellWord> words, std::string_view broker,
+                Place place, TextChanges& changes, Rewritten& result)
+      : text_(text),
+        words_(words),
+        broker_(broker),
+        place_(place),
+        changes_(changes),
+        result_(result) {}
 
   // `separator`: what ends the command; nullptr: the text does. `goes_on`: another one follows.
   void make(const ShellWord* separator, bool goes_on) {
-    while (tool_ < words_.size() && !is_path_of_tool(words_[tool_].text)) {
+    while (tool_ < words_.size() && (!is_path_of_tool(words_[tool_].text) || is_container(tool_))) {
       ++tool_;
     }
     if (tool_ == words_.size()) {
@@ -78,24 +90,40 @@ class CommandChange {
       replace_cub(separator != nullptr && goes_on && tool_ == 0);
       return;
     }
+    before_options_ = tool_;
+    const std::string_view script = name == "kafka-run-class" && tool_ + 1 < words_.size()
+                                        ? kafka::script_of_class(words_[tool_ + 1].text)
+                                        : "";
+    if (!script.empty() && is_old_class(tool_ + 1)) {
+      name = script;
+      ++before_options_;
+    }
     if (const Gone* found = entry_of(gone, &Gone::tool, name)) {
       drop(*found, separator, goes_on);
       return;
     }
-    if (name == "kafka-run-class" && tool_ + 1 < words_.size()) {
-      name = from_class(name);
+    if (before_options_ != tool_) {
+      changes_.replace(words_[tool_].end, words_[before_options_].end, "");
+      say(fmt::format("{} now has its own script", words_[before_options_].text));
+    } else if (name == "kafka-run-class" && is_old_class(tool_ + 1)) {
+      drop({name, "NOT TRANSLATED: Kafka 4 does not have this class"}, separator, goes_on);
+      return;
     }
-    const Successor* successor = entry_of(successors, &Successor::old_tool, name);
-    if (name == "kafka-topics" && changes_a_config()) {
-      turn_into_configs();
+    const OldOptions old{.text = text_,
+                         .words = words_.subspan(before_options_),
+                         .tool = script.empty() ? std::string_view(name) : script,
+                         .broker = broker_};
+    if (old.needs_kafka_configs()) {
+      rename_tool("kafka-configs");
+      say("kafka-configs now changes the settings of a topic");
+    } else if (const Successor* successor = entry_of(successors, &Successor::old_tool, name)) {
+      turn_into(*successor, old);
     } else {
-      rename_tool(successor == nullptr ? name : std::string(successor->tool),
-                  successor == nullptr ? "" : successor->more);
-      if (successor != nullptr) {
-        say(successor->why);
-      }
+      rename_tool(name);
     }
-    change_flags(name);
+    for (const std::string& why : change_options(old, changes_)) {
+      say(why);
+    }
   }
 
  private:
@@ -104,16 +132,13 @@ class CommandChange {
       result_.why.emplace_back(why);
     }
   }
-  void put(const ShellWord& word, std::string text) {
-    changes_.replace(word.begin, word.end, std::move(text));
+  // The word with its quotes, backslashes and variables.
+  std::string typed(const ShellWord& word) const {
+    return std::string(text_.substr(word.begin, word.end - word.begin));
   }
-  // The value behind a = keeps its quotes.
-  void rename_flag(const ShellWord& word, std::string_view flag, std::string name) {
-    const size_t begin = word.begin + (word.quote == 0 ? 0 : 1);
-    changes_.replace(begin, begin + flag.size(), std::move(name));
+  bool has(std::string_view word) const {
+    return std::ranges::count(words_, word, &ShellWord::text) > 0;
   }
-  // With the blank before it.
-  void remove(size_t i) { changes_.replace(words_[i - 1].end, words_[i].end, ""); }
 
   void drop(const Gone& found, const ShellWord* separator, bool goes_on) {
     std::string was;
@@ -122,11 +147,33 @@ class CommandChange {
     }
     say(found.why.starts_with("NOT") ? fmt::format("{}\n {}", found.why, was)
                                      : std::string(found.why));
-    changes_.replace(words_[tool_].begin, words_.back().end,
-                     found.instead.empty() ? "true" : std::string(found.instead));
+    const bool is_batch = place_ == Place::BatchFile;
+    std::string instead = is_batch || words_[tool_].text.ends_with(".bat") ? "cd ." : "true";
+    if (found.tool == "zookeeper-server-start") {  // without call, a batch file would end here
+      instead = (is_batch ? "call " : "") + format_command();
+    }
+    // start would not wait for the command.
+    const std::string first = kafka::lower_case(words_.front().text);
+    const size_t begin = is_batch && (first == "start" || first == "call") ? 0 : tool_;
+    changes_.replace(words_[begin].begin, words_.back().end, std::move(instead));
     if (separator != nullptr && separator->text == "&") {  // the next command needs it done
       changes_.replace(words_.back().end, separator->end, goes_on ? " &&" : "");
     }
+  }
+
+  // The broker's file is beside ZooKeeper's, as in Kafka's own config folder.
+  std::string format_command() {
+    std::string file = "config/server.properties";
+    for (const ShellWord& word : words_.subspan(tool_)) {
+      if (word.text.ends_with(".properties")) {
+        file = typed(word);
+        const size_t slash = file.find_last_of("/\\");
+        const size_t name = slash != std::string::npos ? slash + 1 : word.quote == 0 ? 0 : 1;
+        file.replace(name, file.rfind(".properties") - name, "server");
+      }
+    }
+    return fmt::format("{} format --ignore-formatted --standalone -t {} -c {}",
+                       path_of("kafka-storage"), fixed_cluster_id, file);
   }
 
   // cub kafka-ready -b BROKERS COUNT TIMEOUT and cub zk-ready, of Confluent's images.
@@ -160,116 +207,76 @@ class CommandChange {
     }
   }
 
-  std::string from_class(const std::string& otherwise) {
-    const auto found = std::ranges::find_if(
-        classes, [&](const auto& each) { return each.first == words_[tool_ + 1].text; });
-    if (found == classes.end()) {
-      return otherwise;
-    }
-    remove(tool_ + 1);
-    say(fmt::format("{} now has its own script", found->first));
-    first_flag_ = tool_ + 2;
-    return found->second;
+  // Nearly all tools have left these packages.
+  bool is_old_class(size_t i) const {
+    return i < words_.size() && (words_[i].text.starts_with("kafka.tools.") ||
+                                 words_[i].text.starts_with("kafka.admin."));
   }
 
-  // The word as it was, but for another name or another place of the tools.
-  void rename_tool(const std::string& name, std::string_view more) {
+  // A container may have a tool's name: docker exec -it kafka-cluster bash.
+  bool is_container(size_t i) const {
+    while (i > 0 && words_[i - 1].text.starts_with('-') && words_[i - 1].text != "--") {
+      --i;
+    }
+    return i > 0 && words_[i - 1].text == "exec" && enters_container(words_.first(i)) &&
+           !enters_container(words_.first(i - 1));
+  }
+
+  // The tool's word as it was, but for another name or another place of the tools.
+  std::string path_of(std::string_view name) {
     const ShellWord& word = words_[tool_];
     const std::string old_name = tool_name(word.text);
-    std::string text = word.text;
-    text.replace(text.rfind(old_name), old_name.size(), name);
-    if (place_ == Place::TodaysImage && text != "/opt/kafka/bin/" + name + ".sh") {
-      text = "/opt/kafka/bin/" + name + ".sh";
+    if (place_ == Place::TodaysImage && word.text != "/opt/kafka/bin/" + old_name + ".sh") {
       say("in the image apache/kafka, the tools are in /opt/kafka/bin");
-    }
-    if (text != word.text) {
       const std::string quote(word.quote == 0 ? 0 : 1, word.quote);
-      put(word, quote + text + quote);
+      return fmt::format("{0}/opt/kafka/bin/{1}.sh{0}", quote, name);
     }
-    if (!more.empty()) {
-      changes_.insert(word.end, " " + std::string(more));
+    std::string path = typed(word);
+    const size_t at = path.rfind(old_name);  // a quote or a backslash may split the name
+    return at == std::string::npos ? std::string(name) : path.replace(at, old_name.size(), name);
+  }
+
+  void rename_tool(std::string_view name) {
+    if (std::string path = path_of(name); path != typed(words_[tool_])) {
+      changes_.replace(words_[tool_].begin, words_[tool_].end, std::move(path));
     }
   }
 
-  size_t first_flag() const { return first_flag_ == 0 ? tool_ + 1 : first_flag_; }
-  bool has(std::string_view flag) const {
-    return std::ranges::any_of(words_, [&](const ShellWord& each) {
-      return each.text == flag || each.text.starts_with(std::string(flag) + "=");
-    });
-  }
-
-  bool changes_a_config() const {
-    return has("--alter") && (has("--config") || has("--delete-config"));
-  }
-
-  void turn_into_configs() {
-    rename_tool("kafka-configs", "");
-    say("kafka-configs now changes the settings of a topic");
-    for (size_t i = first_flag(); i < words_.size(); ++i) {
-      if (words_[i].text == "--topic") {
-        put(words_[i], "--entity-type topics --entity-name");
-      } else if (words_[i].text == "--config") {
-        put(words_[i], "--add-config");
+  void turn_into(const Successor& successor, const OldOptions& old) {
+    rename_tool(successor.tool);
+    std::string more = successor.more.empty() ? "" : fmt::format(" {}", successor.more);
+    for (const OldDefault& each : old_defaults) {
+      if (each.old_tool == old.tool && !old.has(each.unless)) {
+        more += fmt::format(" {}", each.arguments);
       }
     }
-    if (std::ranges::count(words_, "--config", &ShellWord::text) > 1) {
-      say("NOT TRANSLATED: kafka-configs takes --add-config once; join the settings with commas");
+    if (!old.has("--zookeeper") && !old.has("--bootstrap-server") && !old.has("--broker-list")) {
+      more += fmt::format(" --bootstrap-server {}", broker_);
     }
-    if (has("--partitions")) {
-      say("NOT TRANSLATED: add partitions with a second command: kafka-topics --alter "
-          "--partitions");
-    }
+    changes_.insert(words_[before_options_].end, std::move(more));
+    say(successor.why);
   }
 
-  void change_flags(std::string_view tool) {
-    const bool has_ids = std::ranges::find(tools_with_ids, tool) != tools_with_ids.end();
-    for (size_t i = first_flag(); i < words_.size(); ++i) {
-      const std::string& text = words_[i].text;
-      const std::string flag = text.substr(0, text.find('='));
-      const bool has_value = flag == text && i + 1 < words_.size();
-      if (flag == "--zookeeper" || flag == "--authorizer-properties") {
-        ask_broker(i, has_value, has_ids);
-      } else if (flag == "--topic" && has_value && tool == "kafka-consumer-offset-checker") {
-        remove(i);
-        remove(i + 1);
-        say("kafka-consumer-groups shows all topics of the group");
-      } else if (flag == "--broker-list" && !has_ids && !has("--bootstrap-server")) {
-        rename_flag(words_[i], flag, "--bootstrap-server");
-        say("--broker-list is now called --bootstrap-server");
-      } else if (flag == "--whitelist") {
-        rename_flag(words_[i], flag, "--include");
-        say("--whitelist is now called --include");
-      } else if (std::ranges::find(flags_gone, flag) != flags_gone.end()) {
-        remove(i);
-        say(fmt::format("{} no longer exists", flag));
-      }
-    }
-  }
-
-  void ask_broker(size_t i, bool has_value, bool has_ids) {
-    if (has("--bootstrap-server") || (has("--broker-list") && !has_ids)) {
-      remove(i);
-      if (has_value) {
-        remove(i + 1);
-      }
-    } else {
-      const size_t last = has_value ? i + 1 : i;
-      changes_.replace(words_[i].begin, words_[last].end,
-                       fmt::format("--bootstrap-server {}", broker_));
-    }
-    say(fmt::format(
-        "the tools connect to a broker, not to ZooKeeper; change {} if yours is elsewhere",
-        broker_));
-  }
-
+  std::string_view text_;
   std::span<const ShellWord> words_;
   std::string_view broker_;
   Place place_;
   TextChanges& changes_;
   Rewritten& result_;
   size_t tool_ = 0;
-  size_t first_flag_ = 0;
+  size_t before_options_ = 0;  // the tool, or its class
 };
+
+// In a batch file, ^ continues a line.
+std::vector<ShellWord> words_in(std::string_view text, Place place) {
+  std::string script(text);
+  for (size_t at = 0; place == Place::BatchFile && at < script.size(); ++at) {
+    if (text.substr(at).starts_with("^\n") || text.substr(at).starts_with("^\r\n")) {
+      script[at] = '\\';
+    }
+  }
+  return shell_words(script);
+}
 
 // A script in quotes: bash -c "kafka-topics ... && ...".
 void change_inner_script(const ShellWord& word, std::string_view text, std::string_view broker,
@@ -291,7 +298,7 @@ bool is_kafka_tool(std::string_view program) {
 Rewritten todays_command(std::string_view text, std::string_view broker, Place place) {
   Rewritten result;
   TextChanges changes;
-  const std::vector<ShellWord> words = shell_words(text);
+  const std::vector<ShellWord> words = words_in(text, place);
   for (auto begin = words.begin(); begin != words.end();) {
     const auto end =
         std::find_if(begin, words.end(), [](const auto& each) { return each.separates; });
@@ -308,16 +315,17 @@ Rewritten todays_command(std::string_view text, std::string_view broker, Place p
     }
     const bool goes_on =
         std::any_of(begin, words.end(), [](const auto& each) { return !each.separates; });
-    CommandChange(command, broker, there, changes, result)
+    CommandChange(text, command, broker, there, changes, result)
         .make(end == words.end() ? nullptr : &*end, goes_on);
   }
   result.text = changes.apply_to(text);
   return result;
 }
 
-Rewritten todays_script(std::string_view text, std::string_view comment) {
+Rewritten todays_script(std::string_view text, Place place) {
+  const std::string_view comment = place == Place::BatchFile ? "REM" : "#";
   std::vector<size_t> ends;  // a line goes on behind a backslash, in quotes and in a here-document
-  for (const ShellWord& word : shell_words(text)) {
+  for (const ShellWord& word : words_in(text, place)) {
     if (word.separates && word.text == "\n") {
       ends.push_back(word.end);
     }
@@ -328,7 +336,7 @@ Rewritten todays_script(std::string_view text, std::string_view comment) {
   for (const size_t end : ends) {
     const std::string_view line = text.substr(begin, end - begin);
     begin = end;
-    Rewritten made = todays_command(line);
+    Rewritten made = todays_command(line, "localhost:9092", place);
     const size_t indent = std::min(line.find_first_not_of(" \t"), line.size());
     if (!made.why.empty() && line.substr(indent).starts_with("$ ")) {  // a page showed the prompt
       made.text.erase(indent, 2);

@@ -19,14 +19,14 @@ struct Rewritten {
 };
 
 // Where commands run. Only the image apache/kafka needs the tools' folder, /opt/kafka/bin.
-enum class Place { Machine, OldImage, TodaysImage };
+enum class Place { Machine, BatchFile, OldImage, TodaysImage };
 
 // `broker`: the address that replaces ZooKeeper's.
 Rewritten todays_command(std::string_view text, std::string_view broker = "localhost:9092",
                          Place place = Place::Machine);
 
 // A script, or a part of one. The reasons become comments above each line.
-Rewritten todays_script(std::string_view text, std::string_view comment = "#");
+Rewritten todays_script(std::string_view text, Place place = Place::Machine);
 
 // One of Kafka's tools, of today or of ZooKeeper's time.
 bool is_kafka_tool(std::string_view program);

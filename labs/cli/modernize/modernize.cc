@@ -29,7 +29,7 @@ Result<Modernized> modernize(std::string_view text, std::string_view name,
     auto made = TRY(todays_properties(text));
     return Modernized{.text = std::move(made)};
   }
-  Rewritten made = todays_script(text, is_batch ? "REM" : "#");
+  Rewritten made = todays_script(text, is_batch ? Place::BatchFile : Place::Machine);
   return Modernized{.text = std::move(made.text), .is_of_kafka = !made.why.empty()};
 }
 

@@ -132,6 +132,7 @@ const std::vector<Exception> exceptions = {
     {"labs/", "broker/io/user_file.h", "one reader for the files that users write"},
     {"labs/schema_registry/tools/", "broker/tools/console/extensions.h", "extends the console tools"},
     {"labs/schema_registry/tools/", "broker/credentials/", "one HTTP client, with Kafka's TLS settings"},
+    {"labs/cli/modernize/", "broker/tools/common/old_names.h", "one table of the tools' old options"},
     {"labs/grader/proxy/", "broker/io/", "records what comes and goes, as a broker does"},
 };
 
