@@ -55,10 +55,11 @@ void read_target(std::string_view target, Request& into) {
     if (parameter.key.empty() && !parameter.has_value) {
       continue;  // as in "/t?" and "/t?a=1&"
     }
-    if (into.query.size() == parameters_max) {
+    if (into.all_parameters.size() == parameters_max) {
       throw Refusal(400, fmt::format("an address has at most {} parameters", parameters_max));
     }
     into.query[parameter.key] = parameter.value;
+    into.all_parameters.emplace_back(parameter.key, parameter.value);
   }
 }
 

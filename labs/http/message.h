@@ -20,6 +20,8 @@ struct Request {
   std::string body;
   bool is_of_learner = false;       // it came with the token (labs/console/server/gate.h)
   std::string allowed_origin = {};  // of another site's page that may read the answer
+  // The whole query in its order. If a name is repeated, `query` has only its last value.
+  std::vector<std::pair<std::string, std::string>> all_parameters = {};
 
   // The value of a name in the query; empty if it is not there.
   std::string_view parameter(std::string_view name) const;

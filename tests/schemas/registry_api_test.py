@@ -4,6 +4,7 @@ import json
 import urllib.request
 
 import pytest
+from confluent_kafka.schema_registry import SchemaRegistryClient
 
 from support.registry import Registry, body_of, proto, record, refusal
 
@@ -219,6 +220,33 @@ def test_metadata_and_an_expected_version_are_kept(registry):
     assert [version.get("metadata") for version in registry.ask("GET", "/schemas")] == [ours, theirs, None]
     assert registry.ask("POST", "/subjects/a", body_of('"int"', metadata=theirs))["version"] == 2
     assert registry.ask("GET", "/schemas/ids/1")["metadata"] == ours
+
+
+def test_the_latest_version_with_some_metadata_is_found(registry):
+    for properties in ({"major": "1", "team": "a"}, {"major": "1", "team": "b"}, {"major": "2", "team": "a"}, {}):
+        registry.register("a", '"int"', metadata={"properties": properties})
+    client = SchemaRegistryClient({"url": registry.url})
+    wanted = [{"major": "1"}, {"team": "a"}, {"major": "1", "team": "a"}]
+    assert [client.get_latest_with_metadata("a", each).version for each in wanted] == [2, 3, 1]
+    registry.ask("DELETE", "/subjects/a/versions/3")
+    path = "/subjects/a/metadata?key=major&value=2"
+    assert refusal(registry.ask, "GET", path).startswith("40403")
+    assert registry.ask("GET", f"{path}&deleted=true")["version"] == 3
+    assert refusal(registry.ask, "GET", f"{path}&key=team").startswith("400")
+    assert refusal(registry.ask, "GET", "/subjects/b/metadata").startswith("40401")
+
+
+@pytest.mark.parametrize(("field", "value"), [("compatibilityPolicy", "LENIENT"), ("validateRules", True)])
+def test_a_setting_that_would_have_no_effect_is_rejected(field, value, registry):
+    assert field in refusal(registry.ask, "PUT", "/config/a", {"compatibility": "FULL", field: value})
+    assert refusal(registry.ask, "GET", "/config/a").startswith("40408")
+
+
+def test_all_subjects_are_in_the_default_context(registry):
+    for subject in ("a", "b"):
+        registry.register(subject, '"int"')
+    prefixes = (":.:", ":.:b", ":.other:")
+    assert [registry.ask("GET", f"/subjects?subjectPrefix={each}") for each in prefixes] == [["a", "b"], ["b"], []]
 
 
 @pytest.mark.parametrize("schema", [record(("n", "string", None)), record(ID, name="my-db.inventory.Order")])

@@ -39,6 +39,7 @@ constexpr auto routes = std::to_array<Route>({
     {"GET", "subjects", list_subjects},
     {"POST", "subjects/S", look_up_version},
     {"DELETE", "subjects/S", delete_subject},
+    {"GET", "subjects/S/metadata", get_latest_with_metadata},
     {"GET", "subjects/S/versions", list_versions},
     {"POST", "subjects/S/versions", register_version},
     {"GET", "subjects/S/versions/V", get_version},

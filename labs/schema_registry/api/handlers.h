@@ -39,6 +39,7 @@ Outcome<Decision> list_subjects(const Call& call);
 Outcome<Decision> list_versions(const Call& call);
 Outcome<Decision> list_schemas(const Call& call);
 Outcome<Decision> get_version(const Call& call);
+Outcome<Decision> get_latest_with_metadata(const Call& call);
 Outcome<Decision> get_text_of_version(const Call& call);
 Outcome<Decision> list_referrers(const Call& call);
 Outcome<Decision> get_schema(const Call& call);

@@ -1,5 +1,6 @@
 // The routes that list and show subjects, versions and schemas.
 #include <algorithm>
+#include <ranges>
 
 #include "labs/local/os/words.h"
 #include "labs/schema_registry/api/handlers.h"
@@ -34,10 +35,11 @@ bool is_listed(const Call& call, bool is_deleted) {
   return call.flag("deletedOnly") ? is_deleted : !is_deleted || call.flag("deleted");
 }
 
-// Clients that know contexts send ":*:" for all of them.
+// Clients that know contexts send ":*:" for all of them, and ":.:" for the default context.
 bool has_prefix(const Call& call, std::string_view subject) {
   const std::string_view prefix = call.request.parameter("subjectPrefix");
-  return subject.starts_with(prefix.substr(prefix.starts_with(":*:") ? 3 : 0));
+  const bool has_context = prefix.starts_with(":*:") || prefix.starts_with(":.:");
+  return subject.starts_with(prefix.substr(has_context ? 3 : 0));
 }
 
 Outcome<const StoredSchema*> schema_of(const Call& call) {
@@ -66,6 +68,26 @@ void add_metadata(const Version& version, SchemaJson& described) {
   if (auto metadata = content_of(other_fields_of(version), "metadata"); !metadata.is_null()) {
     described["metadata"] = std::move(metadata);
   }
+}
+
+std::vector<std::string> values_of(const Call& call, std::string_view parameter) {
+  std::vector<std::string> values;
+  for (const auto& [name, value] : call.request.all_parameters) {
+    if (name == parameter) {
+      values.push_back(value);
+    }
+  }
+  return values;
+}
+
+bool has_properties(const Version& version, const std::vector<std::string>& keys,
+                    const std::vector<std::string>& values) {
+  const SchemaJson properties =
+      content_of(content_of(other_fields_of(version), "metadata"), "properties");
+  return !properties.is_null() &&
+         std::ranges::equal(keys, values, [&](const std::string& key, const std::string& value) {
+           return text_member(properties, key) == value;
+         });
 }
 
 }  // namespace
@@ -120,6 +142,23 @@ Outcome<Decision> get_version(const Call& call) {
   const VersionKey key = TRY(version_of(call, call.flag("deleted")));
   const SchemaJson described = TRY(describe_version(call, key));
   return reply(described);
+}
+
+Outcome<Decision> get_latest_with_metadata(const Call& call) {
+  const auto keys = values_of(call, "key");
+  const auto values = values_of(call, "value");
+  if (keys.size() != values.size()) {
+    return failure(Code::BadRequest, "Give a value for each key, as in ?key=owner&value=billing");
+  }
+  const Subject* subject = TRY(subject_of(call, call.flag("deleted")));
+  for (const auto& [number, version] : subject->versions | std::views::reverse) {
+    if ((!version.is_deleted || call.flag("deleted")) && has_properties(version, keys, values)) {
+      const SchemaJson described = TRY(describe_version(call, {call.subject, number}));
+      return reply(described);
+    }
+  }
+  return failure(Code::NoSchema, "Schema not found: no version of '{}' has this metadata",
+                 call.subject);
 }
 
 Outcome<Decision> get_text_of_version(const Call& call) {

@@ -41,7 +41,8 @@ Outcome<Decision> get_config(const Call& call) {
 }
 
 Outcome<Decision> put_config(const Call& call) {
-  TRY(reject_unsupported(call, {"alias", "compatibilityGroup", "validateFields", "defaultMetadata",
+  TRY(reject_unsupported(call, {"alias", "compatibilityGroup", "compatibilityPolicy",
+                                "validateFields", "validateRules", "defaultMetadata",
                                 "overrideMetadata", "defaultRuleSet", "overrideRuleSet"}));
   const Config* own = call.store.config(call.subject);
   Config config = own != nullptr ? *own : Config();
