@@ -88,6 +88,18 @@ def test_the_steps_that_up_prints_send_a_first_message(shell):
         assert r"it\x5c\x27s\x5c moved/bin/kraftlab env" in answer.read().decode()
 
 
+def test_the_learners_shell_has_the_names_without_sh_and_is_told_the_installed_command(shell, tree):
+    (shell.home / "main.py").write_text("# confluent_kafka")
+    (shell.home / "python3").write_text("#!/bin/sh\nexit 1\n")
+    (shell.home / "python3").chmod(0o755)
+    said = shell("""eval "$(kraftlab env 2>/dev/null)"; kafka-topics --version
+        PATH=$PWD:$PATH lab-python main.py || lab-node stop 2 || LAB_CACHE=$PWD lab-java --missing""")
+    assert said.startswith("4.3.0") and "./lab" not in said
+    assert "kraftlab install-python" in said and "kraftlab cluster stop 2" in said
+    for script in (tree / "lib/kraftlab/labs/runtime/bin").iterdir():
+        assert not re.search(r"(?m)^[^#\n]*(?<!:-)\./lab ", script.read_text()), script
+
+
 def test_lab_01_is_passed_in_the_learners_folder(shell):
     said = shell("kraftlab start 01; kraftlab hint 01; cat work/*/README.md")
     said += shell("kraftlab grade 01", status=1)

@@ -14,6 +14,7 @@ from support.learner import environment_of
 
 LAB_JAVA = ROOT / "labs/runtime/bin/lab-java"
 STARTER = ROOT / "labs/02_first_program/app/java"
+SPRING = ROOT / "labs/runtime/java/SpringWarmup.java"
 LISTS = [ROOT / f"labs/runtime/java/{name}.txt" for name in ("jars", "spring", "streams")]
 JARS = [line.split()[1] for listed in LISTS for line in listed.read_text().splitlines()[1:]]
 
@@ -43,7 +44,7 @@ def ready_machine(tmp_path, compiled):
 
 
 def fill_mirror(folder, ready_machine):
-    fetched = run(LAB_JAVA, "--classpath", variables=ready_machine)
+    fetched = run(LAB_JAVA, "--classpath", SPRING, variables=ready_machine)
     assert fetched.returncode == 0, fetched.stderr
     for path, jar in zip(JARS, fetched.stdout.strip().split(":"), strict=True):
         if not (folder / path).exists():
@@ -53,7 +54,7 @@ def fill_mirror(folder, ready_machine):
 
 @pytest.mark.long
 def test_all_starters_and_references_compile_without_a_warning(ready_machine, tmp_path):
-    classpath = run(LAB_JAVA, "--classpath", variables=ready_machine).stdout.strip()
+    classpath = run(LAB_JAVA, "--classpath", SPRING, variables=ready_machine).stdout.strip()
     sources = [*ROOT.glob("labs/*/app/java/*.java"), *ROOT.glob("labs/*/author/*/*.java")]
     assert STARTER / "Main.java" in sources
     java = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
@@ -75,11 +76,11 @@ def test_the_jars_come_from_mavens_mirror_once_if_maven_fails(new_machine, ready
         <mirrorOf>central</mirrorOf>
       </mirror>
     </mirrors></settings>""")
-    first = run(LAB_JAVA, "--classpath", variables=new_machine)
+    first = run(LAB_JAVA, "--classpath", SPRING, variables=new_machine)
     assert first.returncode == 0 and first.stderr.count("fetching") == len(JARS), first.stderr
     assert sorted(first.stdout.strip().split(":")) == sorted(map(str, tmp_path.glob("compiled/java/jars/*")))
     shutil.rmtree(tmp_path / "mirror")
-    second = run(LAB_JAVA, "--classpath", variables=new_machine)
+    second = run(LAB_JAVA, "--classpath", SPRING, variables=new_machine)
     assert (second.stdout, second.stderr) == (first.stdout, "")
 
 
@@ -96,7 +97,7 @@ def test_maven_reads_its_own_settings(new_machine, ready_machine, tmp_path):
       <mirror><id>exact</id><mirrorOf>central</mirrorOf><url>${{env.MIRROR}}</url></mirror>
     </mirrors></settings>""")
     new_machine["MIRROR"] = new_machine.pop("LAB_MAVEN_URL")
-    done = run(LAB_JAVA, "--classpath", variables=new_machine)
+    done = run(LAB_JAVA, "--classpath", SPRING, variables=new_machine)
     assert done.returncode == 0 and "fetching" not in done.stderr, done.stderr
 
 
@@ -107,6 +108,29 @@ def test_the_copy_for_connect_has_the_same_files():
         return {file.name: file.read_bytes() for file in (runtime / "java").iterdir()}
 
     assert files(DIST / "bin/runtime") == files(ROOT / "labs/runtime")
+
+
+@pytest.mark.parametrize(
+    ("fetched", "source", "has_spring"),
+    [(LISTS[::2], "", False), (LISTS, "", True), (LISTS[::2], "import org.springframework.kafka.*;", None)],
+    ids=["without Spring", "Spring is fetched", "Spring is needed"],
+)
+def test_the_class_path_needs_spring_only_for_a_source_that_imports_it(
+    fetched, source, has_spring, new_machine, tmp_path
+):
+    (tmp_path / "compiled/java/jars").mkdir(parents=True)
+    for listed in fetched:
+        for line in listed.read_text().splitlines()[1:]:
+            (tmp_path / "compiled/java/jars" / line.rpartition("/")[2]).touch()
+    (tmp_path / "shop").mkdir()
+    (tmp_path / "shop/Listener.java").write_text(source)
+    done = run(LAB_JAVA, "--classpath", "Main.java", variables=new_machine, folder=tmp_path)
+    if has_spring is None:
+        assert done.returncode == 1 and "could not be fetched" in done.stderr
+    else:
+        assert "kafka-clients" in done.stdout and "kafka-streams" in done.stdout, done.stderr
+        assert ("spring-kafka" in done.stdout) == has_spring
+        assert run(LAB_JAVA, "--classpath", variables=new_machine, folder=ROOT).stdout == done.stdout
 
 
 def test_a_jar_with_a_wrong_checksum_is_not_kept(new_machine, tmp_path):

@@ -70,8 +70,8 @@ def go_vet(workspace: Workspace, files: list[str]) -> str:
 def javac(workspace: Workspace, files: list[str]) -> str:
     """With the JDK and the jars that a lab's program gets."""
     answers = []
-    for question in ("--jdk", "--classpath"):
-        done = workspace.run("env", f"LAB_CACHE={workspace.tools}", PROJECT / "labs/runtime/bin/lab-java", question)
+    for question in (["--jdk"], ["--classpath", str(PROJECT / "labs/runtime/java/SpringWarmup.java")]):
+        done = workspace.run("env", f"LAB_CACHE={workspace.tools}", PROJECT / "labs/runtime/bin/lab-java", *question)
         if done.returncode != 0:
             return done.stdout
         answers.append(done.stdout.splitlines()[-1])
