@@ -16,11 +16,18 @@ AUTHOR = ROOT / "labs/01_first_message/author"
 
 
 @pytest.fixture
-def class_new(tmp_path):
-    """Its archive has links to the real labs, and an empty file for the programs."""
+def machine():
+    """The number of x86-64 in an ELF header."""
+    return 62
+
+
+@pytest.fixture
+def class_new(tmp_path, machine):
+    """Its archive has links to the real labs, and the beginning of an ELF header for the programs."""
     release = tmp_path / "kraftlab-0"
     (release / "build").mkdir(parents=True)
     (release / "build/kraftlab").touch(0o755)
+    (release / "build/kraftlab").write_bytes(b"\x7fELF".ljust(18, b"\0") + machine.to_bytes(2, "little"))
     for name in ("lab", "labs", "notes", "LICENSE"):
         (release / name).symlink_to(ROOT / name)
     with tarfile.open(tmp_path / "release.tar.gz", "w:gz") as archive:
@@ -109,3 +116,14 @@ def test_a_lab_whose_id_the_grader_refuses_gets_no_step(class_new, tmp_path):
     refused = class_new("--labs", "own")
     assert refused.returncode == 1 and "give it an id of two digits" in refused.stderr, refused
     assert not (tmp_path / "course").exists()
+
+
+@pytest.mark.parametrize(
+    ("machine", "processor", "runner"), [(62, "x86-64", "ubuntu-24.04"), (183, "arm64", "ubuntu-24.04-arm")]
+)
+def test_a_class_names_the_processor_of_its_programs(class_new, processor, runner, tmp_path):
+    made = class_new("--labs", "01")
+    workflow = yaml.safe_load((tmp_path / "course/.github/workflows/classroom.yml").read_text())
+    assert workflow["jobs"]["grade"]["runs-on"] == runner
+    assert all(processor in (tmp_path / "course" / name).read_text() for name in ("README.md", "TEACHER.md"))
+    assert ("--archive" in made.stderr) == (processor == "arm64")

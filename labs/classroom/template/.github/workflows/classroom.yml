@@ -3,7 +3,7 @@ on: [push, workflow_dispatch]
 permissions: {contents: read}
 jobs:
   grade:
-    runs-on: ubuntu-24.04
+    runs-on: '@runner@'
     steps:
       - uses: actions/checkout@v6
       - name: what the learners' programs need
