@@ -125,6 +125,28 @@ def test_aiokafka_needs_a_new_producer_if_it_is_idempotent(bootstrap, settings, 
     assert stored(bootstrap) == expected
 
 
+@pytest.mark.parametrize(("first", "later"), [(0, "OutOfOrderSequenceNumber"), (1, "stored")])
+def test_aiokafka_fails_only_on_a_partition_that_it_has_written_to(tmp_path, first, later):
+    """The second write is rejected. It goes to partition 0, and the first write to the partition `first`."""
+
+    async def results(bootstrap):
+        async with aiokafka.AIOKafkaProducer(bootstrap_servers=bootstrap, enable_idempotence=True) as producer:
+            for partition in (first, 0, 0, 1):
+                try:
+                    await producer.send_and_wait("letters", b"a", partition=partition)
+                    yield "stored"
+                except aiokafka.errors.KafkaError as error:
+                    yield type(error).__name__
+
+    async def collected(bootstrap):
+        return [result async for result in results(bootstrap)]
+
+    fault = "error POLICY_VIOLATION Produce of letters at request 2"
+    with Kraftlab(tmp_path, {"kraftlab.evidence.path": str(tmp_path / "evidence"), "kraftlab.faults": fault}) as node:
+        create_topic(node.bootstrap, "letters", 2)
+        assert asyncio.run(collected(node.bootstrap)) == ["stored", "PolicyViolationError", later, "stored"]
+
+
 @both_settings
 def test_java_can_use_the_same_producer(bootstrap, idempotent, java_tools):
     java_tools.check(java_tools.program("clients/resend/Resend.java"), bootstrap, str(idempotent).lower(), timeout=120)

@@ -153,8 +153,15 @@ Message misspelling_of(const Model& model, std::string_view topic) {
 Message advice_for_failed_write(const Model& model) {
   const bool is_idempotent = std::ranges::any_of(
       model.records, [](const Record& one) { return one.by_program() && one.producer_id >= 0; });
-  // kafka-python takes the rejection as fatal, and aiokafka leaves a gap in its sequence numbers.
-  if (is_idempotent && (model.client == Client::KafkaPython || model.client == Client::Aiokafka)) {
+  if (is_idempotent &&
+      model.client == Client::Aiokafka) {  // it leaves a gap in its sequence numbers
+    return msg(
+        "check the result of each record: {}. After a rejection, this client's idempotent producer "
+        "can fail each write to that partition. Send the record again with a new producer, or end "
+        "the program",
+        terms::delivery_report);
+  }
+  if (is_idempotent && model.client == Client::KafkaPython) {  // it takes the rejection as fatal
     return msg(
         "check the result of each record: {}. After a rejection, this client's idempotent producer "
         "fails each write. Send the record again with a new producer, or end the program",
