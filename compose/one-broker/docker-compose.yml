@@ -44,7 +44,7 @@ services:
       - broker:/var/lib/kafka/data
       - live:/var/lib/kafka/live
     healthcheck:
-      test: /opt/kafka/bin/kafka-broker-api-versions.sh --bootstrap-server localhost:9092 >/dev/null
+      test: /opt/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 >/dev/null
       interval: 2s
       timeout: 5s
       retries: 30

@@ -49,7 +49,7 @@ services:
       - kafka1:/var/lib/kafka/data
       - live:/var/lib/kafka/live
     healthcheck:
-      test: /opt/kafka/bin/kafka-broker-api-versions.sh --bootstrap-server localhost:9092 >/dev/null
+      test: /opt/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 >/dev/null
       interval: 2s
       timeout: 5s
       retries: 30
@@ -68,7 +68,7 @@ services:
       - kafka2:/var/lib/kafka/data
       - live:/var/lib/kafka/live
     healthcheck:
-      test: /opt/kafka/bin/kafka-broker-api-versions.sh --bootstrap-server localhost:9092 >/dev/null
+      test: /opt/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 >/dev/null
       interval: 2s
       timeout: 5s
       retries: 30
@@ -87,7 +87,7 @@ services:
       - kafka3:/var/lib/kafka/data
       - live:/var/lib/kafka/live
     healthcheck:
-      test: /opt/kafka/bin/kafka-broker-api-versions.sh --bootstrap-server localhost:9092 >/dev/null
+      test: /opt/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 >/dev/null
       interval: 2s
       timeout: 5s
       retries: 30

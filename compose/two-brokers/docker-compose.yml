@@ -87,7 +87,7 @@ services:
     depends_on:
       - controller
     healthcheck:
-      test: /opt/kafka/bin/kafka-broker-api-versions.sh --bootstrap-server localhost:9092 >/dev/null
+      test: /opt/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 >/dev/null
       interval: 2s
       timeout: 5s
       retries: 30
@@ -113,7 +113,7 @@ services:
     depends_on:
       - controller
     healthcheck:
-      test: /opt/kafka/bin/kafka-broker-api-versions.sh --bootstrap-server localhost:9092 >/dev/null
+      test: /opt/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 >/dev/null
       interval: 2s
       timeout: 5s
       retries: 30

@@ -186,6 +186,11 @@ def test_the_file_runs_this_release_and_builds_each_tag_once(file):
     assert {each["pull_policy"] for each in ours} == {"never"}
 
 
+@pytest.mark.parametrize("file", FILES, ids=lambda file: file.parent.name)
+def test_the_file_uses_no_script_that_kafka_4_4_deprecates(file):
+    assert "kafka-broker-api-versions" not in file.read_text()
+
+
 def assert_no_diagnosis(after_seconds=0):
     """A silent client gets its diagnosis after five seconds, so the first health checks must be older than that."""
     console = Requests("http://127.0.0.1:8088")
