@@ -111,9 +111,8 @@ def test_a_throttle_slows_a_move_down_and_is_taken_away(tools, cluster, tmp_path
     assert "The inter-broker throttle limit was set to 250000 B/s" in told
     wait_until(lambda: partition_of(cluster, "heavy").replicas == [new], "the partition has moved", 60)
     seconds = time.monotonic() - began
-    # 4 MB at 0.25 MB/s; a quota looks at ten seconds together, so 2.5 MB of them are free, and the fetch
-    # that goes beyond is whole.
-    assert seconds > 5, f"4 MB took {seconds:.1f} s at 0.25 MB/s"
+    # 4 MB at 0.25 MB/s; the last fetch, of 1 MB at most, does not have to be paid for.
+    assert seconds > 10, f"4 MB took {seconds:.1f} s at 0.25 MB/s"
     verified = reassignment.tell("--verify")
     assert "Clearing broker-level throttles on brokers" in verified, verified
     assert "Clearing topic-level throttles on topic heavy" in verified, verified

@@ -30,12 +30,14 @@ void SampledRate::record(double amount, int64_t now_ms, const QuotaWindow& windo
 
 int32_t SampledRate::wait_ms(double limit, int64_t now_ms, const QuotaWindow& window) {
   drop_old_samples(now_ms, window);
-  const double used =
-      std::accumulate(samples_.begin(), samples_.end(), 0.0,
-                      [](double sum, const Sample& sample) { return sum + sample.amount; });
   const auto elapsed_ms = static_cast<double>(measured_ms(now_ms, window));
-  const double needed_ms = used / limit * 1000;
+  const double needed_ms = total() / limit * 1000;
   return needed_ms > elapsed_ms ? rounded_ms(needed_ms - elapsed_ms) : 0;
+}
+
+double SampledRate::rate_since_oldest(int64_t now_ms, const QuotaWindow& window) {
+  drop_old_samples(now_ms, window);
+  return total() * 1000 / static_cast<double>(std::max(since_oldest_ms(now_ms), window.sample_ms));
 }
 
 void SampledRate::drop_old_samples(int64_t now_ms, const QuotaWindow& window) {
@@ -44,11 +46,20 @@ void SampledRate::drop_old_samples(int64_t now_ms, const QuotaWindow& window) {
   });
 }
 
+double SampledRate::total() const {
+  return std::accumulate(samples_.begin(), samples_.end(), 0.0,
+                         [](double sum, const Sample& sample) { return sum + sample.amount; });
+}
+
+int64_t SampledRate::since_oldest_ms(int64_t now_ms) const {
+  return samples_.empty() ? 0 : now_ms - samples_.front().began_ms;
+}
+
 int64_t SampledRate::measured_ms(int64_t now_ms, const QuotaWindow& window) const {
-  const int64_t since_oldest_ms = samples_.empty() ? 0 : now_ms - samples_.front().began_ms;
-  const int64_t missing = window.samples - 1 - since_oldest_ms / window.sample_ms;
+  const int64_t elapsed_ms = since_oldest_ms(now_ms);
+  const int64_t missing = window.samples - 1 - elapsed_ms / window.sample_ms;
   const int64_t missing_ms = mul_sat(std::max<int64_t>(0, missing), window.sample_ms);
-  return std::max<int64_t>(1, add_sat(since_oldest_ms, missing_ms));
+  return std::max<int64_t>(1, add_sat(elapsed_ms, missing_ms));
 }
 
 void TokenBucket::take(double tokens, double limit, int64_t now_ms, const QuotaWindow& window) {

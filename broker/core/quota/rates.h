@@ -45,6 +45,10 @@ class SampledRate {
   // How long the client must pause until its rate is back at `limit` per second; 0: no pause.
   int32_t wait_ms(double limit, int64_t now_ms, const QuotaWindow& window);
 
+  // The rate per second since the oldest sample began, over one sample at least. Samples that were
+  // never filled do not count, so it allows a shorter burst than wait_ms() does.
+  double rate_since_oldest(int64_t now_ms, const QuotaWindow& window);
+
  private:
   struct Sample {
     int64_t began_ms = 0;
@@ -53,6 +57,8 @@ class SampledRate {
   };
 
   void drop_old_samples(int64_t now_ms, const QuotaWindow& window);
+  double total() const;
+  int64_t since_oldest_ms(int64_t now_ms) const;
   int64_t measured_ms(int64_t now_ms, const QuotaWindow& window) const;
 
   std::vector<Sample> samples_;  // the oldest first

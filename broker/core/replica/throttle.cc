@@ -46,7 +46,8 @@ void ReplicationQuota::record(int64_t bytes, int64_t now_ms) {
 }
 
 bool ReplicationQuota::exceeded(int64_t now_ms) {
-  return limit_ != unlimited && rate_.wait_ms(static_cast<double>(limit_), now_ms, window_) > 0;
+  return limit_ != unlimited &&
+         rate_.rate_since_oldest(now_ms, window_) > static_cast<double>(limit_);
 }
 
 }  // namespace kafka

@@ -30,7 +30,7 @@ class ThrottledReplicas {
   std::vector<int32_t> partitions_;  // sorted
 };
 
-// A limit on a rate that is measured like a client's, over replication.quota.window.*.
+// A limit on a rate, measured over replication.quota.window.*. A first burst may take one sample's share.
 class ReplicationQuota {
  public:
   static constexpr int64_t unlimited = INT64_MAX;

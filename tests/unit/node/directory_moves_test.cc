@@ -264,7 +264,7 @@ TEST_F(DirectoryMovesTest, ACopyIsThrottled) {
   for (int i = 0; i < 100; ++i) {
     process->produce();
   }
-  // 7 KB at 1 KB/s: ten seconds' worth are free, as for followers, and were used a moment ago.
+  // 7 KB at 1 KB/s, and eleven seconds' worth were used a moment ago.
   process->replicas().directory_quota().set_rate(1000);
   process->replicas().directory_quota().record(11'000, start_ms);
   process->move_to(process->directory() == "/a" ? "/b" : "/a");
@@ -273,7 +273,14 @@ TEST_F(DirectoryMovesTest, ACopyIsThrottled) {
   }
   EXPECT_EQ(process->partition().future()->log().log_end_offset(), 0);
   process->pass_time(11'000);
-  process->run_until_moved();
+  int seconds = 0;
+  for (; process->partition().future() != nullptr && seconds < 20; ++seconds) {
+    for (int i = 0; i < 1000; ++i) {
+      process->run_event();
+    }
+  }
+  EXPECT_GE(seconds, 5);
+  EXPECT_LE(seconds, 9);
   EXPECT_EQ(process->check_records(), 100);
 }
 

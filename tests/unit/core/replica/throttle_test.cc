@@ -32,14 +32,15 @@ TEST(ReplicationQuotaTest, TheRateIsThatOfElevenSeconds) {
   EXPECT_FALSE(quota.exceeded(now + 2000));
 }
 
-TEST(ReplicationQuotaTest, TheWindowDecidesHowLargeABurstMayBe) {
+TEST(ReplicationQuotaTest, OneSampleDecidesHowLargeABurstMayBe) {
   ReplicationQuota quota;
   quota.set_rate(1000, QuotaWindow::of(3, 2));
-  quota.record(3'900, 0);
+  quota.record(1'900, 0);
   EXPECT_FALSE(quota.exceeded(0));
   quota.record(200, 0);
   EXPECT_TRUE(quota.exceeded(0));
-  EXPECT_FALSE(quota.exceeded(6'000));
+  EXPECT_TRUE(quota.exceeded(2'050));
+  EXPECT_FALSE(quota.exceeded(2'100));
 }
 
 class ThrottledFollower : public ReplicationTest {};
