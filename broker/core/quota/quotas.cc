@@ -103,7 +103,11 @@ int32_t Quotas::connect(const std::string& address, int64_t now_ms) {
   if (wait_ms > 0) {
     rate.record(-1, now_ms, window_);  // it does not get the connection
   }
-  return std::min(wait_ms, window_.wait_ms_max());
+  // Apache Kafka's idle acceptor closes such connections every 500 ms. With the exact wait, a client
+  // that connects in a loop would get one refusal for each connection, at twice the rate.
+  constexpr int32_t step_ms = 500;
+  const int64_t rounded_ms = (int64_t{wait_ms} + step_ms - 1) / step_ms * step_ms;
+  return static_cast<int32_t>(std::min<int64_t>(rounded_ms, window_.wait_ms_max()));
 }
 
 }  // namespace kafka

@@ -138,5 +138,16 @@ TEST(MeasuredClients, AnAddressHasItsOwnRateOfConnections) {
   EXPECT_EQ(quotas.connect("10.0.0.1", 11'000), 0);
 }
 
+TEST(MeasuredClients, AClientThatConnectsInALoopStaysNearTheRateWithItsRefusals) {
+  Quotas quotas{QuotaWindow::of(2, 1), {}};
+  quotas.set({{{{"ip", std::nullopt}}, {{"connection_creation_rate", 10}}}});
+  int attempts = 0;
+  for (int64_t now_ms = 0; now_ms < 20'000; ++attempts) {
+    now_ms += 1 + quotas.connect("10.0.0.1", now_ms);
+  }
+  EXPECT_GE(attempts, 160);
+  EXPECT_LE(attempts, 240);
+}
+
 }  // namespace
 }  // namespace kafka
