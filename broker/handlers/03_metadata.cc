@@ -230,8 +230,20 @@ struct MetadataJob {
   std::shared_ptr<const MetadataRequest> message;
   Access access;
   bool settled = false;
-  int64_t held_until_ms = 0;  // 0: not held yet
+  int64_t held_until_ms = 0;                // 0: not held yet
+  std::vector<std::string> created_topics;  // on demand, by the first try
 };
+
+// As in Apache Kafka, the request that creates a topic does not find it, even if its answer waited.
+void hide_created_topics(const MetadataJob& job, MetadataResponse& response) {
+  for (MetadataResponseTopic& topic : response.topics) {
+    if (topic.error_code == 0 && std::ranges::count(job.created_topics, topic.name) > 0) {
+      topic.error_code = static_cast<int16_t>(ErrorCode::UnknownTopicOrPartition);
+      topic.topic_id = {};
+      topic.partitions.clear();
+    }
+  }
+}
 
 Task answer_metadata(Node& node, MetadataJob job);
 
@@ -265,8 +277,10 @@ Task answer_metadata(Node& node, MetadataJob job) {
   const bool is_first_try = !job.settled;
   if (is_first_try && job.message->allow_auto_topic_creation &&
       node.config().auto_create_topics_enable) {
-    auto_create_topics(node, node.connection(job.to),
-                       missing_topics(response, topics_on_demand_max));
+    job.created_topics = missing_topics(response, topics_on_demand_max);
+    auto_create_topics(node, node.connection(job.to), job.created_topics);
+  } else if (!job.created_topics.empty()) {
+    hide_created_topics(job, response);
   }
   const bool stale = fails_over_fast && may_be_stale(node, response);
   if (stale && job.held_until_ms == 0) {

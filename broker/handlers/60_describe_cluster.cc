@@ -9,6 +9,7 @@
 
 #include <algorithm>
 
+#include "broker/core/controller/features.h"
 #include "broker/core/controller/image.h"
 #include "broker/core/controller/kraft.h"
 #include "broker/handlers/access.h"
@@ -21,8 +22,14 @@ constexpr int8_t broker_endpoint = 1;
 constexpr int8_t controller_endpoint = 2;
 
 // A tool that was pointed at the wrong port is told so.
-Result<> check_endpoint_type(const Request& request, int8_t wanted) {
+Result<> check_endpoint_type(const MetadataImage& image, const Request& request, int8_t wanted) {
   const bool at_controller = request.caller->is_controller_listener;
+  const int16_t level = image.metadata_version();  // 0 until the node has read the metadata
+  if (at_controller && level > 0 && level < metadata_version::register_controller) {
+    return fail(ErrorCode::UnsupportedVersion,
+                "Direct-to-controller communication is not supported with the current "
+                "MetadataVersion.");
+  }
   if (wanted != broker_endpoint && wanted != controller_endpoint) {
     return fail(ErrorCode::UnsupportedEndpointType,
                 fmt::format("Unsupported endpoint type {}", wanted));
@@ -33,9 +40,10 @@ Result<> check_endpoint_type(const Request& request, int8_t wanted) {
   // v0 has no endpoint type and no error code for it.
   return fail(
       request.version() == 0 ? ErrorCode::InvalidRequest : ErrorCode::MismatchedEndpointType,
-      fmt::format("The request was sent to a {} listener and asks for {}s.",
-                  at_controller ? "controller" : "broker",
-                  at_controller ? "broker" : "controller"));
+      fmt::format("The request was sent to an endpoint of type {}, but we wanted an endpoint of "
+                  "type {}",
+                  at_controller ? "CONTROLLER" : "BROKER",
+                  at_controller ? "BROKER" : "CONTROLLER"));
 }
 
 void add_brokers(const MetadataImage& image, std::string_view listener, bool with_fenced,
@@ -73,7 +81,7 @@ void handle_describe_cluster(Node& node, Request& request) {
     return;
   }
   DescribeClusterResponse response;
-  if (auto valid = check_endpoint_type(request, message->endpoint_type); !valid) {
+  if (auto valid = check_endpoint_type(node.image(), request, message->endpoint_type); !valid) {
     response.error_code = static_cast<int16_t>(valid.error().code);
     response.error_message = valid.error().message;
     node.reply(request.reply_to, response);
