@@ -107,9 +107,11 @@ constexpr ConfigDef server_rows_table[] = {
      "Whether a topic that a client asks for, and that does not exist, is created with the default "
      "number of partitions."},
     {"num.partitions", Int, "1", at_least(1), ReadOnly,
-     "The default number of partitions of a new topic."},
+     "The default number of partitions of a new topic. The controller's value counts, unless a "
+     "broker that sets its own creates the topic on demand."},
     {"default.replication.factor", Int, "1", any_value(), ReadOnly,
-     "The default replication factor of a new topic."},
+     "The default replication factor of a new topic. The controller's value counts, unless a "
+     "broker that sets its own creates the topic on demand."},
     {"create.topic.policy.class.name", Class, no_value, any_value(), ReadOnly,
      "A Java class that may refuse the creation of topics."},
     {"alter.config.policy.class.name", Class, no_value, any_value(), ReadOnly,
