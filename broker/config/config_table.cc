@@ -25,17 +25,14 @@ const ConfigDef* find(std::span<const ConfigDef> rows, std::string_view name) {
 
 // listener.name.internal.ssl.key.password -> ssl.key.password;
 // listener.name.internal.plain.sasl.jaas.config -> sasl.jaas.config (a SASL mechanism in between).
+// The listener's name may have dots, too.
 const ConfigDef* find_listener_config(std::string_view name) {
   constexpr std::string_view prefix = "listener.name.";
   if (!name.starts_with(prefix)) {
     return nullptr;
   }
   name.remove_prefix(prefix.size());
-  for (int parts_to_skip = 0; parts_to_skip < 2; ++parts_to_skip) {
-    size_t dot = name.find('.');
-    if (dot == std::string_view::npos) {
-      return nullptr;
-    }
+  for (size_t dot = name.find('.'); dot != std::string_view::npos; dot = name.find('.')) {
     name.remove_prefix(dot + 1);
     if (const ConfigDef* row = find(broker_configs(), name)) {
       return row;

@@ -75,7 +75,8 @@ Result<Epochs*> Log::epochs() {
   if (!fit) {
     auto learned = std::make_unique<Epochs>();
     const auto replayed = replay(segments_.front()->base_offset(), [&](const BatchView& batch) {
-      if (batch.partition_leader_epoch() >= 0) {
+      // No checksum covers these two fields, so the disk may have changed them.
+      if (batch.partition_leader_epoch() >= 0 && batch.base_offset() >= 0) {
         learned->assign(batch.partition_leader_epoch(), batch.base_offset());
       }
     });

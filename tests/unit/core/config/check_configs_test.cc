@@ -102,5 +102,15 @@ TEST(DynamicValues, ACleanerThreadNeedsMoreThanOneMebibyte) {
   EXPECT_TRUE(check_dynamic_configs({{"log.retention.ms", "5"}}, false, small.config));
 }
 
+TEST(DynamicValues, OfAListenerWithDotsInItsNameAreCheckedToo) {
+  const BrokerConfig broker = node_config(
+      {{"listeners", "PLAINTEXT://:9092,EU.WEST.1://:9094,CONTROLLER://:9093"},
+       {"listener.security.protocol.map",
+        "PLAINTEXT:PLAINTEXT,EU.WEST.1:PLAINTEXT,CONTROLLER:PLAINTEXT"}});
+  const std::string name = "listener.name.eu.west.1.max.connections";
+  EXPECT_TRUE(check_dynamic_configs({{name, "5"}}, false, broker));
+  EXPECT_FALSE(check_dynamic_configs({{name, "many"}}, false, broker));
+}
+
 }  // namespace
 }  // namespace kafka

@@ -439,6 +439,18 @@ TEST_F(RecoveryTest, EpochsAreLearnedFromTheBatches) {
   EXPECT_EQ(value_of(log_->last_epoch()), 9);
 }
 
+TEST_F(RecoveryTest, ADamagedBaseOffsetBeginsNoEpoch) {
+  create();
+  const Bytes batch = make_batch({});
+  for (int i = 0; i < 3; ++i) {
+    append(batch, 1);
+  }
+  close_and_reopen();
+  files_.cut(std::string(directory) + "/leader-epoch-checkpoint", 0);
+  files_.flip_bit(file(0, ".log"), std::ssize(batch), 7);  // the sign of the second batch's offset
+  EXPECT_EQ(value_of(log_->end_of_epoch(1)), (OffsetAndEpoch{3, 1}));
+}
+
 TEST_F(RecoveryTest, AnEmptyEpochCheckpointHidesNoEpochBelowTheRecoveryPoint) {
   create();
   append_some(3, 1);
