@@ -43,6 +43,11 @@ size_t Shares::of(const ClientKey& client) const {
   return connection == host->second.connections.end() ? 0 : connection->second;
 }
 
+size_t Shares::of_host(const std::string& host) const {
+  const auto found = hosts_.find(host);
+  return found == hosts_.end() ? 0 : found->second.total;
+}
+
 std::optional<ClientKey> Shares::gives_way_to(const ClientKey& newcomer, size_t amount) const {
   if (hosts_.empty()) {
     return std::nullopt;

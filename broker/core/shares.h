@@ -39,6 +39,7 @@ class Shares {
 
   size_t total() const { return total_; }
   size_t of(const ClientKey& client) const;
+  size_t of_host(const std::string& host) const;
 
   // The client that gives way, so that `newcomer` gets `amount`; nullopt:
   // no client holds twice as much as `newcomer` would then hold.

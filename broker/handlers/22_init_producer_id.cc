@@ -38,9 +38,9 @@ Result<> check_producer_rights(const Access& access, const InitProducerIdRequest
                          : Result<>();
 }
 
-void init_transactional(Node& node, const ReplyTo& to, const InitProducerIdRequest& init) {
-  const auto ask = [&node, to, init] {
-    node.run(node.transactions().init_producer(init, to, node.now_ms()));
+void init_transactional(Node& node, const Request& request, const InitProducerIdRequest& init) {
+  const auto ask = [&node, to = request.reply_to, host = request.caller->peer_host, init] {
+    node.run(node.transactions().init_producer(init, host, to, node.now_ms()));
   };
   node.transactions().is_new(*init.transactional_id) ? node.producer_ids().when_ready(ask) : ask();
 }
@@ -74,7 +74,7 @@ void handle_init_producer_id(Node& node, Request& request) {
     return node.reply(request.reply_to, no_producer(ErrorCode::InvalidRequest));
   }
   if (message->transactional_id) {
-    init_transactional(node, request.reply_to, *message);
+    init_transactional(node, request, *message);
   } else {
     init_idempotent(node, request.reply_to);
   }

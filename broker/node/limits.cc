@@ -113,8 +113,8 @@ constexpr Limit table[] = {
 
     // --- groups
     {"groups, members and committed offsets", groups_bytes_max, size, "",
-     "Abandoned empty groups are removed first, then groups of the client that created the most. "
-     "That client gets COORDINATOR_NOT_AVAILABLE.",
+     "Abandoned groups without offsets are removed. A client that has added much gets "
+     "COORDINATOR_NOT_AVAILABLE if it adds more.",
      "no limit"},
     {"members of one group", members_per_group_max, number, "group.max.size",
      "GROUP_MAX_SIZE_REACHED", "no limit by default"},
@@ -160,7 +160,7 @@ constexpr Limit table[] = {
     {"bytes that one ShareFetch reads after its first batch", share_fetch_bytes_max, size, "",
      "The next fetch gets the rest.", "fetch.max.bytes"},
     {"the delivery state at a share coordinator", share_state_bytes_max, size, "",
-     "COORDINATOR_NOT_AVAILABLE. New share partitions get it at half the limit.", "no limit"},
+     "A group that has added much gets COORDINATOR_NOT_AVAILABLE if it adds more.", "no limit"},
     {"ranges of offsets in the state of one share partition", share_state_batches_max, number, "",
      "COORDINATOR_NOT_AVAILABLE", "no limit"},
     {"uncommitted changes in one partition of __share_group_state", share_writes_under_way_max,
@@ -168,9 +168,7 @@ constexpr Limit table[] = {
 
     // --- transactions
     {"transactional ids and the partitions of their transactions", transactions_bytes_max, size, "",
-     "Ids without a transaction expire, least recently used first. A new id gets "
-     "COORDINATOR_NOT_AVAILABLE until there is room.",
-     "no limit"},
+     "A client that has added many gets COORDINATOR_NOT_AVAILABLE for a new id.", "no limit"},
 
     // --- topics and logs
     {"topics being auto-created at one time", topics_on_demand_max, number, "",

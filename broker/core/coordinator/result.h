@@ -40,6 +40,9 @@ struct CoordinatorResult {
   std::optional<CoordinatorReply<Response>> reply = {};
   Purpose purpose = {};  // what the shard wants to be told in apply() and stored()
   std::optional<OpenTransaction> transaction = {};
+  // The records may take several batches, if max.message.bytes demands it. After a failover, the
+  // next coordinator may then have only the first of them.
+  bool is_divisible = false;
 };
 
 // The driver encodes an append's records, and the shard applies them later: they share one list.
@@ -53,6 +56,7 @@ struct CoordinatorAppend {
   int32_t leader_epoch = -1;  // the append must fail in any later epoch
   SharedRecords<Record> records = {};
   std::optional<OpenTransaction> transaction = {};
+  bool is_divisible = false;  // see CoordinatorResult
 };
 
 // The driver sends the replies and makes the appends in order. It reports each append with

@@ -52,8 +52,10 @@ class CoordinatorRuntime {
   using Decision = typename Shard::Decision;
   using NewShard = std::function<std::unique_ptr<Shard>()>;
 
-  explicit CoordinatorRuntime(NewShard new_shard = [] { return std::make_unique<Shard>(); })
-      : new_shard_(std::move(new_shard)) {}
+  // `bytes_max` limits the state of all shards together (state_limit.h).
+  explicit CoordinatorRuntime(
+      size_t bytes_max, NewShard new_shard = [] { return std::make_unique<Shard>(); })
+      : new_shard_(std::move(new_shard)), limit_(bytes_max) {}
   CoordinatorRuntime(const CoordinatorRuntime&) = delete;
   CoordinatorRuntime& operator=(const CoordinatorRuntime&) = delete;
 
@@ -70,6 +72,7 @@ class CoordinatorRuntime {
   // The epoch that a partition is loaded or loading for; -1: this broker does not lead it.
   int32_t leader_epoch(int32_t partition) const;
   const Shard* shard(int32_t partition) const;
+  StateLimit& limit() { return limit_; }
 
   // ---- requests
   // The shard that answers for a key. NOT_COORDINATOR: this broker does not lead its partition.
@@ -101,6 +104,7 @@ class CoordinatorRuntime {
 
  private:
   const NewShard new_shard_;
+  StateLimit limit_;
   std::map<int32_t, std::unique_ptr<Shard>> shards_;  // by partition
   int32_t partition_count_ = 0;
   uint64_t last_token_ = 0;
@@ -117,6 +121,7 @@ Shard& CoordinatorRuntime<Shard>::begin_loading(int32_t partition, int32_t leade
   shard->partition_ = partition;
   shard->leader_epoch_ = leader_epoch;
   shard->last_token_ = &last_token_;
+  shard->limit_ = &limit_;
   return *shard;
 }
 

@@ -26,6 +26,7 @@
 
 #include "broker/base/time_ms.h"
 #include "broker/core/coordinator/result.h"
+#include "broker/core/coordinator/state_limit.h"
 #include "protocol/uuid.h"
 
 namespace kafka {
@@ -93,6 +94,13 @@ class CoordinatorShard {
  protected:
   // Decisions whose records are not applied yet, oldest first.
   const std::map<uint64_t, UnderWay>& under_way() const { return under_way_; }
+  // The limit on the state of all shards of this coordinator.
+  const StateLimit& limit() const { return *limit_; }
+  void resize(StateCharge& charge, size_t bytes) {
+    if (limit_ != nullptr) {  // A shard outside a runtime only replays a log.
+      limit_->resize(charge, bytes, !active_);
+    }
+  }
 
  private:
   template <class>
@@ -103,6 +111,7 @@ class CoordinatorShard {
   bool active_ = false;
   bool readable_ = false;
   uint64_t* last_token_ = nullptr;  // the runtime's: no two appends share a token
+  StateLimit* limit_ = nullptr;
   std::map<uint64_t, UnderWay> under_way_;
 };
 
@@ -120,7 +129,8 @@ void CoordinatorShard<Output, Purpose>::append(Decision decision, Output& out) {
                          .partition = partition_,
                          .leader_epoch = leader_epoch_,
                          .records = records,
-                         .transaction = decision.transaction});
+                         .transaction = decision.transaction,
+                         .is_divisible = decision.is_divisible});
   under_way_.emplace(token, UnderWay{records, std::move(decision.reply),
                                      std::move(decision.purpose), decision.transaction});
 }

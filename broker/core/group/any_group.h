@@ -148,10 +148,4 @@ class AnyGroup {
   GroupKinds group_;
 };
 
-// The last record of a group's removal.
-inline bool ends_group(const GroupRecord& record) {
-  return std::holds_alternative<MetadataOfGroup>(record) ||
-         std::visit([]<class Record>(const Record&) { return IsEpochRecord<Record>; }, record);
-}
-
 }  // namespace kafka

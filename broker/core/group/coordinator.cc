@@ -9,7 +9,8 @@
 namespace kafka {
 
 GroupCoordinator::GroupCoordinator(const GroupSettings& settings, Random& random)
-    : CoordinatorRuntime([this] { return std::make_unique<GroupShard>(settings_, ledger_); }),
+    : CoordinatorRuntime(settings.bytes_max,
+                         [this] { return std::make_unique<GroupShard>(settings_, ledger_); }),
       settings_(settings),
       random_(random) {}
 

@@ -5,7 +5,7 @@
 // coordinators: core/coordinator/runtime.h.
 //
 // coordinator.cc        the checks                  coordinator_api.cc   one function per request
-// room.cc               who gives way when groups hold too much
+// room.cc               what happens when groups hold too much
 //
 // Note: notes/groups.md
 #pragma once
@@ -120,8 +120,8 @@ class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
   Result<GroupShard*> shard_for(std::string_view group_id,
                                 ShardAccess access = ShardAccess::Write) const;
   Result<GroupShard*> shard_for_members(std::string_view group_id) const;
-  // room.cc: lets others give way when what a request adds would be too much.
-  void make_room(const ClientKey& newcomer, size_t bytes, TimeMs now_ms, GroupOutput& out);
+  // room.cc: removes abandoned groups if a request that adds so many bytes would pass the limit.
+  void make_room(size_t bytes, TimeMs now_ms, GroupOutput& out);
   std::string new_member_id(const JoinGroupRequest& request, const GroupClient& client);
 
   GroupSettings settings_;

@@ -79,7 +79,7 @@ GroupOutput GroupCoordinator::join(JoinGroupRequest request, const GroupClient& 
     joiner.new_member_id = new_member_id(request, client);
   }
   GroupOutput out;
-  make_room({client.host, reply_to.connection_id}, bytes_of(request) + group_bytes, now_ms, out);
+  make_room(bytes_of(request), now_ms, out);
   (*shard)->join(request, joiner, now_ms, out);
   return out;
 }
@@ -144,7 +144,7 @@ GroupOutput GroupCoordinator::consumer_heartbeat(ConsumerGroupHeartbeatRequest r
   }
   GroupOutput out;
   if (request.member_epoch == joining_epoch) {
-    make_room({client.host, reply_to.connection_id}, member_bytes + group_bytes, now_ms, out);
+    make_room(member_bytes, now_ms, out);
   }
   (*shard)->consumer_heartbeat(
       request, {reply_to, client.client_id, client.host, {}, client.may_use}, now_ms, out);
@@ -169,7 +169,7 @@ GroupOutput GroupCoordinator::commit_offsets(const OffsetCommitRequest& request,
     return answer(by.reply_to, std::move(response));
   }
   GroupOutput out;
-  make_room(by.from, (*shard)->growth_by(request), now_ms, out);
+  make_room((*shard)->growth_by(request), now_ms, out);
   (*shard)->commit_offsets(request, std::move(response), by, now_ms, out);
   return out;
 }

@@ -35,7 +35,7 @@ GroupOutput GroupCoordinator::share_heartbeat(const ShareGroupHeartbeatRequest& 
   const auto shard = shard_for_members(request.group_id);
   const auto valid = check_heartbeat(request);
   if (shard && valid && request.member_epoch == joining_epoch) {
-    make_room({client.host, reply_to.connection_id}, member_bytes + group_bytes, now_ms, out);
+    make_room(member_bytes, now_ms, out);
   }
   pass_to<ShareGroupHeartbeatResponse>(shard, valid, &GroupShard::share_heartbeat, request,
                                        {reply_to, client.client_id, client.host, {}}, now_ms, out);

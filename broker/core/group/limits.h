@@ -7,13 +7,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 namespace kafka {
 
 // All groups of one broker with their members and committed offsets: enough for some 40,000 groups
-// or 300,000 offsets. Beyond it the client that made the most groups loses some (room.cc).
+// or 300,000 offsets. core/coordinator/state_limit.h says what happens above it.
 inline constexpr size_t groups_bytes_max = 64u << 20;
-inline constexpr size_t groups_per_eviction_max = 1'000;
 
 // Groups that one request deletes. Clients send the others again.
 inline constexpr size_t groups_per_deletion_max = 10'000;
@@ -24,6 +24,12 @@ inline constexpr size_t member_bytes = 900;
 inline constexpr size_t pending_member_bytes = 120;
 inline constexpr size_t subscribed_name_bytes = 80;  // a topic or pattern, once for each group
 inline constexpr size_t offset_bytes = 200;
+
+// A partition of a share group also has state at a share coordinator, which does not know the
+// client. So the group coordinator counts that state, and stops a flood before it arrives there.
+inline constexpr size_t share_state_bytes(std::string_view group_id) {
+  return 300 + group_id.size();
+}
 
 // Members of one group, including pending ones that have an id and have not rejoined with it yet.
 inline constexpr size_t members_per_group_max = 10'000;
@@ -60,9 +66,6 @@ inline constexpr size_t name_bytes_max = INT16_MAX - 64;
 // Offsets that one request commits or deletes. They are written as one batch, at about 50 bytes an
 // offset, so the default of message.max.bytes allows fewer than half as many.
 inline constexpr size_t offsets_per_commit_max = 50'000;
-
-// Offsets that one append of tombstones removes, so that its batch stays below message.max.bytes.
-inline constexpr size_t tombstones_per_append_max = 1'000;
 
 // A new member waits at most this long for its first generation: it cannot heartbeat yet, and a
 // client that gave up must not hold the rebalance. Apache Kafka's constant.

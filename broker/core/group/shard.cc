@@ -38,9 +38,6 @@ void GroupShard::apply_to(const Keyed& record, TimeMs now_ms, const ClientKey& f
   }
   Entry& known = entry_of_kind<Kind>(id, now_ms, from);
   Kind& group = *known.group.as<Kind>();
-  if (std::is_same_v<Keyed, SharePartitionsRecord> && !record.value && active()) {
-    drop_share_state(id);
-  }
   group.apply(record, now_ms);
   if (IsEpochRecord<Keyed> && !record.value) {
     return forget_group(id, now_ms);
@@ -127,22 +124,20 @@ void GroupShard::apply_group(const MetadataOfGroup& record, TimeMs now_ms, bool 
     return;
   }
   if (!active() || downgrades) {
-    remove_group(record.key.group);
-    Entry& restored = add_group(
-        AnyGroup(Group::restored(record.key.group, *record.value, settings_, now_ms)), {});
-    restored.offset_bytes =
-        offsets_.bytes_of(record.key.group) + pending_offsets_.bytes_of(record.key.group);
+    Entry& restored = group_with_offsets(record.key.group, now_ms, {});
+    restored.group = AnyGroup(Group::restored(record.key.group, *record.value, settings_, now_ms));
     count(restored);
+    queue_wake(restored);
   }
 }
 
 void GroupShard::forget_group(const std::string& group_id, TimeMs now_ms) {
-  const Entry* known = entry(group_id);
-  const ClientKey made_by = known == nullptr ? ClientKey{} : known->made_by;
-  remove_group(group_id);
-  if (const int64_t bytes = offsets_.bytes_of(group_id) + pending_offsets_.bytes_of(group_id)) {
-    count_offsets(group_with_offsets(group_id, now_ms, made_by), bytes);
+  Entry& known = *entry(group_id);
+  if (known.offset_bytes == 0) {
+    return remove_group(group_id);
   }
+  known.group = AnyGroup(Group(group_id, settings_, now_ms));
+  count(known);
 }
 
 // Heartbeats did not count while the partition was loading, however long that took.
@@ -168,7 +163,7 @@ void GroupShard::abandon(ErrorCode error, GroupOutput& out) {
       classic->abandon(error, effects);
       out.reply(std::move(effects.replies));
     }
-    ledger_.bytes.remove(entry.made_by, entry.counted_bytes);
+    resize(entry.charge, 0);
   }
   ledger_.groups -= groups_.size();
   for (const auto& [token, decision] : under_way()) {
@@ -194,7 +189,7 @@ const AnyGroup* GroupShard::find(std::string_view group_id) const {
 GroupShard::Entry& GroupShard::add_group(AnyGroup group, const ClientKey& made_by) {
   std::string id = group.id();
   auto [at, fresh] =
-      groups_.emplace(std::move(id), Entry{.group = std::move(group), .made_by = made_by});
+      groups_.emplace(std::move(id), Entry{.group = std::move(group), .charge = {made_by}});
   CHECK(fresh, "group {} already exists", at->first);
   ledger_.groups += 1;
   GroupOutput none;
@@ -208,7 +203,7 @@ void GroupShard::remove_group(std::string_view group_id) {
     return;
   }
   wakes_.erase({at->second.queued_at_ms, at->first});
-  ledger_.bytes.remove(at->second.made_by, at->second.counted_bytes);
+  resize(at->second.charge, 0);
   ledger_.groups -= 1;
   groups_.erase(at);
 }
@@ -251,7 +246,7 @@ void GroupShard::stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now
                         GroupOutput& out) {
   if (error != ErrorCode::None) {
     for (const std::string& id : purpose.deleting) {
-      if (Entry* spared = entry(id)) {
+      if (Entry* spared = entry(id); spared != nullptr && spared->group.is_dead()) {
         spared->group.revive(now_ms);
         count(*spared);
       }

@@ -49,19 +49,15 @@ struct ParkedGroupReply {
   size_t appends_left = 0;
 };
 
-// What the shards of one broker share: the sums that limits.h bounds, and replies that wait for
-// several of them.
+// What the shards of one broker share, such as replies that wait for several of them.
 struct GroupLedger {
   uint64_t next_parked_id = 1;
   size_t groups = 0;
-  Shares bytes;                 // of groups, members and offsets, by the client that made the group
-  uint64_t topics_version = 1;  // grows when topics or their partitions change
+  uint64_t topics_version = 1;       // grows when topics or their partitions change
   uint64_t topic_names_version = 1;  // when topics came or went for the last time
   MetadataHashes metadata_hashes;
   std::map<uint64_t, ParkedGroupReply> parked;
   std::vector<std::shared_ptr<ShareStateChange>> share_changes;  // for the node to send
-
-  bool has_room_for(size_t more_bytes) const;
 };
 
 // What an append of groups was for.
@@ -128,9 +124,8 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   void rebalance_all(TimeMs now_ms, GroupOutput& out);
 
   // ---- members of streams groups (shard_streams.cc)
-  // Returns 0, or the bytes for which the coordinator had no room.
-  size_t streams_heartbeat(const StreamsGroupHeartbeatRequest& request, const Joiner& joiner,
-                           TimeMs now_ms, GroupOutput& out);
+  void streams_heartbeat(const StreamsGroupHeartbeatRequest& request, const Joiner& joiner,
+                         TimeMs now_ms, GroupOutput& out);
   void topic_creation_failed(const std::string& group_id, const std::string& topic,
                              const std::string& why, int64_t now_ms);
 
@@ -151,7 +146,7 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   // Topics of `request` are known to exist; `response` already holds those that do not.
   void commit_offsets(const OffsetCommitRequest& request, OffsetCommitResponse response,
                       const OffsetCommitter& by, TimeMs now_ms, GroupOutput& out);
-  // By how much the offsets of this request would grow what is kept; 0 while there is much room.
+  // How many bytes the offsets of this request would add; 0 while there is much room.
   size_t growth_by(const OffsetCommitRequest& request) const;
   OffsetFetchResponse::OffsetFetchResponseGroup fetch_offsets(
       const OffsetFetchRequest::OffsetFetchRequestGroup& request, bool require_stable) const;
@@ -170,18 +165,8 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
                                                  uint64_t parked_id, TimeMs now_ms,
                                                  GroupOutput& out);
 
-  // ---- when the bound on all groups is reached (room.cc)
-  // Groups that may go for the sake of others: those that nobody misses, and those of `client`.
-  struct Dispensable {
-    GroupShard* shard = nullptr;
-    const std::string* id = nullptr;
-    int32_t worth = 0;  // 0: left behind, without members and offsets
-    int64_t since_ms = 0;
-    size_t bytes = 0;
-  };
-  void list_dispensable(const std::optional<ClientKey>& client, const IsConnected& is_connected,
-                        std::vector<Dispensable>& found);
-  void evict(const std::vector<std::string>& group_ids, TimeMs now_ms, GroupOutput& out);
+  // ---- when the limit on all groups is reached (room.cc)
+  void remove_abandoned(const IsConnected& is_connected, TimeMs now_ms, GroupOutput& out);
 
   // ---- for questions
   const AnyGroup* find(std::string_view group_id) const;
@@ -200,8 +185,7 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
  private:
   struct Entry {
     AnyGroup group;
-    ClientKey made_by;
-    size_t counted_bytes = 0;  // its share of ledger_.bytes
+    StateCharge charge;
     int64_t offset_bytes = 0;
     int64_t queued_at_ms = no_deadline;  // its place in wakes_
   };
@@ -214,6 +198,8 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   }
   Entry& add_group(AnyGroup group, const ClientKey& made_by);
   void count(Entry& entry);
+  // Whether a client may add so many bytes to a group, and create the group if it is new.
+  bool has_room(std::string_view group_id, const ClientKey& from, size_t bytes) const;
   void remove_group(std::string_view group_id);
   // Its records are gone. If it still has offsets, it goes on as a group of these.
   void forget_group(const std::string& group_id, TimeMs now_ms);
@@ -250,6 +236,7 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   struct Admission {
     std::string_view type_name;
     int32_t member_epoch = 0;
+    ClientKey from;
     size_t bytes = 0;          // that a new member adds
     bool may_convert = false;  // a new member may change the kind of the existing group
   };
@@ -274,7 +261,6 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
                           GroupResponse response, GroupOutput& out);
   void send_share_change(std::shared_ptr<ShareStateChange> change);
   std::vector<const TopicImage*> topics_with_share_state(std::string_view group_id) const;
-  void drop_share_state(const std::string& group_id);
   // Members of consumer groups that speak the classic protocol. True: the request was one of theirs.
   bool join_consumer_group(const JoinGroupRequest& request, const Joiner& joiner, TimeMs now_ms,
                            GroupOutput& out);
@@ -293,6 +279,7 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
                        TimeMs now_ms);
   ErrorCode may_commit_partitions(const CommitsByEpoch auto& group,
                                   const OffsetCommitRequest& request) const;
+  bool is_committing(std::string_view group_id) const;
   bool in_flight(std::string_view group, std::string_view topic, int32_t partition) const;
   std::vector<GroupRecord> tombstones_of(const std::string& group_id) const;
 
@@ -309,6 +296,5 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
 
 // What a request adds to what its group keeps, at most.
 size_t bytes_of(const JoinGroupRequest& request);
-size_t bytes_of(const SyncGroupRequest& request);
 
 }  // namespace kafka

@@ -79,6 +79,11 @@ bool GroupShard::join_consumer_group(const JoinGroupRequest& request, const Join
         GroupReply{joiner.reply_to, join_error(named.member_id, ErrorCode::MemberIdRequired)});
     return true;
   }
+  if (group->member(named.member_id) == nullptr &&
+      !has_room(id, joiner.client(), bytes_of(request))) {
+    out.reply(GroupReply{joiner.reply_to, join_error("", ErrorCode::CoordinatorNotAvailable)});
+    return true;
+  }
   GroupSurroundings around = surroundings_of(id, now_ms);
   around.may_describe = joiner.may_use;
   auto decided =

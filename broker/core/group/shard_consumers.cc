@@ -49,6 +49,7 @@ void GroupShard::consumer_heartbeat(const ConsumerGroupHeartbeatRequest& request
   const auto admitted =
       admit_heartbeat(id, {.type_name = ConsumerGroup::type_name,
                            .member_epoch = request.member_epoch,
+                           .from = joiner.client(),
                            .bytes = bytes_of(request),
                            .may_convert = known != nullptr && known->group.classic() != nullptr});
   if (!admitted) {
@@ -89,7 +90,7 @@ void GroupShard::consumer_heartbeat(const ConsumerGroupHeartbeatRequest& request
                        GroupReply{joiner.reply_to, std::move(decided->response)}, now_ms, out);
   }
   std::ranges::move(decided->records, std::back_inserter(decision.records));
-  decision.purpose.from = {joiner.client_host, joiner.reply_to.connection_id};
+  decision.purpose.from = joiner.client();
   decision.reply = GroupReply{joiner.reply_to, std::move(decided->response)};
   decide_for(id, std::move(decision), out);
 }

@@ -93,7 +93,7 @@ Result<> GroupShard::admit_heartbeat(const std::string& group_id, const Admissio
   if (!exists && !(joins && (group == nullptr || asked.may_convert))) {
     return std::unexpected(not_found(group_id, asked.type_name));
   }
-  if (joins && !ledger_.has_room_for(asked.bytes + (group == nullptr ? group_bytes : 0))) {
+  if (joins && !has_room(group_id, asked.from, asked.bytes)) {
     return fail(ErrorCode::CoordinatorNotAvailable, "The coordinator has no room for a member.");
   }
   return {};

@@ -7,23 +7,36 @@
 
 namespace kafka {
 
-size_t bytes_of(const JoinGroupRequest& request) {
+namespace {
+
+size_t bytes_of(const GroupProtocols& protocols) {
   size_t bytes = member_bytes;
-  for (const auto& protocol : request.protocols) {
+  for (const auto& protocol : protocols) {
     bytes += protocol.name.size() + protocol.metadata.size();
   }
   return bytes;
 }
 
-size_t bytes_of(const SyncGroupRequest& request) {
-  size_t bytes = 0;
-  for (const auto& part : request.assignments) {
-    bytes += part.assignment.size();
-  }
-  return bytes;
+// A known member only replaces its protocols.
+size_t growth_of(const Group* group, const JoinGroupRequest& request) {
+  const Member* known = group != nullptr ? group->members().find(request.member_id) : nullptr;
+  const size_t bytes = bytes_of(request.protocols);
+  return bytes - std::min(bytes, known != nullptr ? bytes_of(known->protocols) : 0);
 }
 
-namespace {
+// The leader's assignments replace those of the last generation.
+size_t growth_of(const Group& group, const SyncGroupRequest& request) {
+  size_t added = 0;
+  size_t replaced = 0;
+  for (const auto& part : request.assignments) {
+    added += part.assignment.size();
+  }
+  for (auto member = group.members().all().begin();
+       replaced < added && member != group.members().all().end(); ++member) {
+    replaced += member->second.assignment.size();
+  }
+  return added - std::min(added, replaced);
+}
 
 // A group as it is at its first contact: the record that makes it known before it has a generation.
 GroupStore created(const Group& group) {
@@ -35,6 +48,10 @@ GroupStore created(const Group& group) {
 }
 
 }  // namespace
+
+size_t bytes_of(const JoinGroupRequest& request) {
+  return bytes_of(request.protocols);
+}
 
 void GroupShard::join(const JoinGroupRequest& request, const Joiner& joiner, TimeMs now_ms,
                       GroupOutput& out) {
@@ -52,9 +69,9 @@ void GroupShard::join(const JoinGroupRequest& request, const Joiner& joiner, Tim
   if (existing == nullptr && !request.member_id.empty()) {
     return refuse(ErrorCode::UnknownMemberId);
   }
-  if (!ledger_.has_room_for(bytes_of(request) + (existing == nullptr ? group_bytes : 0))) {
-    return refuse(existing == nullptr ? ErrorCode::CoordinatorNotAvailable
-                                      : ErrorCode::GroupMaxSizeReached);
+  const Group* known = existing != nullptr ? existing->group.classic() : nullptr;
+  if (!has_room(request.group_id, joiner.client(), growth_of(known, request))) {
+    return refuse(ErrorCode::CoordinatorNotAvailable);
   }
   GroupEffects effects;
   if (existing != nullptr) {
@@ -69,8 +86,8 @@ void GroupShard::join(const JoinGroupRequest& request, const Joiner& joiner, Tim
     return;
   }
   effects.stores.push_back(created(group));
-  const ClientKey made_by{joiner.client_host, joiner.reply_to.connection_id};
-  settle(add_group(AnyGroup(std::move(group)), made_by), std::move(effects), std::nullopt, out);
+  settle(add_group(AnyGroup(std::move(group)), joiner.client()), std::move(effects), std::nullopt,
+         out);
 }
 
 void GroupShard::sync(const SyncGroupRequest& request, const ReplyTo& reply_to, TimeMs now_ms,
@@ -87,8 +104,11 @@ void GroupShard::sync(const SyncGroupRequest& request, const ReplyTo& reply_to, 
   if (existing == nullptr || existing->group.classic() == nullptr) {
     return refuse(ErrorCode::UnknownMemberId);
   }
-  if (!ledger_.has_room_for(bytes_of(request))) {
-    return refuse(ErrorCode::GroupMaxSizeReached);
+  const Group& group = *existing->group.classic();
+  const Member* sender = group.members().find(request.member_id);
+  if (sender != nullptr && !has_room(request.group_id, {sender->client_host, reply_to.connection_id},
+                                     growth_of(group, request))) {
+    return refuse(ErrorCode::CoordinatorNotAvailable);
   }
   GroupEffects effects;
   existing->group.classic()->sync(request, reply_to, now_ms, effects);

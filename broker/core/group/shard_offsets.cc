@@ -117,7 +117,7 @@ ErrorCode GroupShard::may_commit(const OffsetCommitRequest& request, const Offse
   } else {
     error = group->group.classic()->commit(member, request.group_instance_id, generation, now_ms);
   }
-  return error == ErrorCode::None && !ledger_.has_room_for(growth_by(request))
+  return error == ErrorCode::None && !has_room(request.group_id, by.from, growth_by(request))
              ? ErrorCode::CoordinatorNotAvailable
              : error;
 }
@@ -142,10 +142,10 @@ ErrorCode GroupShard::may_commit_partitions(const CommitsByEpoch auto& group,
 }
 
 size_t GroupShard::growth_by(const OffsetCommitRequest& request) const {
-  if (ledger_.has_room_for(groups_bytes_max / 2)) {
+  if (!limit().is_exceeded_by(limit().bytes_max() / 2)) {
     return 0;  // far from the bound: not worth a look at each offset
   }
-  size_t bytes = find(request.group_id) == nullptr ? group_bytes : 0;
+  size_t bytes = 0;
   for (const auto& topic : request.topics) {
     for (const auto& partition : topic.partitions) {
       const size_t metadata = partition.committed_metadata.value_or("").size();
@@ -208,6 +208,13 @@ OffsetFetchResponse::OffsetFetchResponseGroup GroupShard::fetch_offsets(
     }
   }
   return response;
+}
+
+bool GroupShard::is_committing(std::string_view group_id) const {
+  return std::ranges::any_of(under_way(), [&](const auto& decision) {
+    const auto* offset = std::get_if<OffsetRecord>(&decision.second.records->front());
+    return offset != nullptr && offset->value && offset->key.group == group_id;
+  });
 }
 
 bool GroupShard::in_flight(std::string_view group, std::string_view topic,
@@ -324,21 +331,12 @@ bool GroupShard::expired_offsets_of(const AnyGroup& group, TimeMs now_ms,
   return nothing_left;
 }
 
-// In pieces that fit a batch; the groups' own tombstones come last in their piece.
 void GroupShard::append_tombstones(std::vector<GroupRecord> tombstones,
                                    std::vector<std::string> deleting, GroupOutput& out) {
-  auto next_group = deleting.begin();
-  for (size_t begin = 0; begin < tombstones.size(); begin += tombstones_per_append_max) {
-    const size_t end = std::min(begin + tombstones_per_append_max, tombstones.size());
-    Decision decision;
-    for (size_t i = begin; i < end; ++i) {
-      if (ends_group(tombstones[i])) {
-        decision.purpose.deleting.push_back(std::move(*next_group++));
-      }
-      decision.records.push_back(std::move(tombstones[i]));
-    }
-    append(std::move(decision), out);
-  }
+  append({.records = std::move(tombstones),
+          .purpose = {.deleting = std::move(deleting)},
+          .is_divisible = true},
+         out);
 }
 
 }  // namespace kafka

@@ -21,6 +21,10 @@ void set_outcome(auto& part, ErrorCode error) {
   }
 }
 
+size_t bytes_of(const ShareStateChange* change) {
+  return change == nullptr ? 0 : change->items.size() * share_state_bytes(change->group_id);
+}
+
 void add_outcome(GroupResponse& response, const ShareStateChange& change) {
   if (change.deletes) {
     for (auto& topic : std::get<DeleteShareGroupOffsetsResponse>(response).responses) {
@@ -56,15 +60,16 @@ void GroupShard::share_heartbeat(const ShareGroupHeartbeatRequest& request, cons
   ShareGroup fresh(id, settings_.share, now_ms);
   ShareGroup& group = group_as<ShareGroup>(id) != nullptr ? *group_as<ShareGroup>(id) : fresh;
   const MetadataImage& image = settings_.image();
-  const auto admitted =
-      admit_heartbeat(id, {ShareGroup::type_name, request.member_epoch, member_bytes});
+  const auto admitted = admit_heartbeat(
+      id, {ShareGroup::type_name, request.member_epoch, joiner.client(), member_bytes});
   auto decided = admitted ? decide_heartbeat(group, {request, joiner.client_id, joiner.client_host,
                                                      image, ledger_.metadata_hashes,
                                                      ledger_.topics_version,
                                                      settings_.share.of_group(image, id), now_ms})
                           : std::unexpected(admitted.error());
-  if (decided && !decided->records.empty() && !ledger_.has_room_for(0) &&
-      std::holds_alternative<ShareMemberRecord>(decided->records.front())) {
+  const bool subscribes = decided && !decided->records.empty() &&
+                          std::holds_alternative<ShareMemberRecord>(decided->records.front());
+  if (subscribes && !has_room(id, joiner.client(), member_bytes + bytes_of(decided->change.get()))) {
     decided = fail(ErrorCode::CoordinatorNotAvailable, "No room for another subscription.");
   }
   if (!decided) {
@@ -80,8 +85,7 @@ void GroupShard::share_heartbeat(const ShareGroupHeartbeatRequest& request, cons
   decide_for(id,
              {.records = std::move(decided->records),
               .reply = GroupReply{joiner.reply_to, std::move(decided->response)},
-              .purpose = {.from = {joiner.client_host, joiner.reply_to.connection_id},
-                          .share_change = std::move(decided->change)}},
+              .purpose = {.from = joiner.client(), .share_change = std::move(decided->change)}},
              out);
 }
 
@@ -113,10 +117,7 @@ void GroupShard::alter_share_offsets(const AlterShareGroupOffsetsRequest& reques
     return postpone_heartbeat<Answer>(&GroupShard::alter_share_offsets, request, asker, out);
   }
   const ShareGroup fresh(id, settings_.share, now_ms);
-  const Result<const ShareGroup*> group =
-      find(id) != nullptr                 ? idle_share_group(id)
-      : ledger_.has_room_for(group_bytes) ? Result<const ShareGroup*>(&fresh)
-                                          : fail(ErrorCode::CoordinatorNotAvailable, "No room.");
+  const auto group = find(id) != nullptr ? idle_share_group(id) : Result<const ShareGroup*>(&fresh);
   if (!group) {
     return out.reply(GroupReply{asker.reply_to, response_with<Answer>(group.error())});
   }
@@ -135,6 +136,10 @@ void GroupShard::alter_share_offsets(const AlterShareGroupOffsetsRequest& reques
         change.items[{topic->id, index}].start_offset = std::max(start_offset, no_offset);
       }
     }
+  }
+  if (!has_room(id, asker.client(), bytes_of(&change))) {
+    const Error no_room{ErrorCode::CoordinatorNotAvailable, "No room."};
+    return out.reply(GroupReply{asker.reply_to, response_with<Answer>(no_room)});
   }
   change_share_state(**group, std::move(change), asker, std::move(response), out);
 }
@@ -187,8 +192,7 @@ void GroupShard::change_share_state(const ShareGroup& group, ShareStateChange wa
   decide_for(id,
              {.records = {ShareEpochRecord{{id}, {{change->state_epoch, group.metadata_hash()}}},
                           stateful.record(id, settings_.image())},
-              .purpose = {.from = {asker.client_host, asker.reply_to.connection_id},
-                          .share_change = change}},
+              .purpose = {.from = asker.client(), .share_change = change}},
              out);
   deciding_.at(id).push_front(
       {reply, [this, change, stateful, reply](TimeMs, GroupOutput& later) mutable {
@@ -223,17 +227,6 @@ std::vector<const TopicImage*> GroupShard::topics_with_share_state(
   return group != nullptr && group->as<ShareGroup>() != nullptr
              ? group->as<ShareGroup>()->stateful().topics(settings_.image())
              : std::vector<const TopicImage*>();
-}
-
-// Only a group that gave way to others (room.cc) still has state when its tombstones are applied.
-void GroupShard::drop_share_state(const std::string& group_id) {
-  ShareStateChange change{.group_id = group_id, .deletes = true};
-  for (const TopicImage* topic : topics_with_share_state(group_id)) {
-    change.add_all_of(*topic);
-  }
-  if (!change.items.empty()) {
-    send_share_change(std::make_shared<ShareStateChange>(std::move(change)));
-  }
 }
 
 }  // namespace kafka

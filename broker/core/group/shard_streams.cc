@@ -17,38 +17,29 @@ GroupOutput GroupCoordinator::streams_heartbeat(const StreamsGroupHeartbeatReque
     out.reply(GroupReply{reply_to, response_with<StreamsGroupHeartbeatResponse>(shard.error())});
     return out;
   }
-  const ClientKey from{client.host, reply_to.connection_id};
   if (request.member_epoch == joining_epoch) {
-    make_room(from, member_bytes + group_bytes, now_ms, out);
+    make_room(member_bytes, now_ms, out);
   }
-  const size_t lacking = (*shard)->streams_heartbeat(
-      request, {reply_to, client.client_id, client.host, {}}, now_ms, out);
-  if (lacking > 0) {  // the member retries
-    make_room(from, lacking, now_ms, out);
-  }
+  (*shard)->streams_heartbeat(request, {reply_to, client.client_id, client.host, {}}, now_ms, out);
   return out;
 }
 
-size_t GroupShard::streams_heartbeat(const StreamsGroupHeartbeatRequest& request,
-                                     const Joiner& joiner, TimeMs now_ms, GroupOutput& out) {
+void GroupShard::streams_heartbeat(const StreamsGroupHeartbeatRequest& request,
+                                   const Joiner& joiner, TimeMs now_ms, GroupOutput& out) {
   const std::string& id = request.group_id;
   if (is_deciding(id)) {
-    postpone_heartbeat<StreamsGroupHeartbeatResponse>(&GroupShard::streams_heartbeat, request,
-                                                      joiner, out);
-    return 0;
+    return postpone_heartbeat<StreamsGroupHeartbeatResponse>(&GroupShard::streams_heartbeat,
+                                                             request, joiner, out);
   }
   auto decided = decide_streams(request, joiner, now_ms);
-  size_t lacking = 0;
   if (decided && decided->added_bytes > decided->freed_bytes &&
-      !ledger_.has_room_for(decided->added_bytes - decided->freed_bytes)) {
-    lacking = decided->added_bytes - decided->freed_bytes;
+      !has_room(id, joiner.client(), decided->added_bytes - decided->freed_bytes)) {
     decided =
         fail(ErrorCode::CoordinatorNotAvailable, "The coordinator has no room for the group.");
   }
   if (!decided) {
-    out.reply(
+    return out.reply(
         GroupReply{joiner.reply_to, response_with<StreamsGroupHeartbeatResponse>(decided.error())});
-    return lacking;
   }
   for (auto& topic : decided->topics_to_create) {
     out.topics_to_create.push_back({id, std::move(topic), joiner.reply_to});
@@ -61,10 +52,9 @@ size_t GroupShard::streams_heartbeat(const StreamsGroupHeartbeatRequest& request
   }
   Decision decision{.records = std::move(decided->records),
                     .reply = GroupReply{joiner.reply_to, std::move(decided->response)}};
-  decision.purpose.from = {joiner.client_host, joiner.reply_to.connection_id};
+  decision.purpose.from = joiner.client();
   decision.purpose.streams_memory = std::move(decided->memory);
   decide_for(id, std::move(decision), out);
-  return 0;
 }
 
 // A classic group without members becomes a streams group, and keeps its offsets.
@@ -74,7 +64,8 @@ Result<StreamsDecision> GroupShard::decide_streams(const StreamsGroupHeartbeatRe
   const AnyGroup* known = find(id);
   const bool converts =
       known != nullptr && known->classic() != nullptr && known->classic()->is(GroupState::Empty);
-  const Admission asked{StreamsGroup::type_name, request.member_epoch, member_bytes, converts};
+  const Admission asked{StreamsGroup::type_name, request.member_epoch, joiner.client(),
+                        member_bytes, converts};
   TRY(admit_heartbeat(id, asked));
   const MetadataImage& image = settings_.image();
   const StreamsSurroundings around{image,

@@ -16,8 +16,7 @@ inline constexpr int64_t share_records_in_flight_max = 20'000;
 // What one ShareFetch reads from the logs, after its first batch.
 inline constexpr int32_t share_fetch_bytes_max = 8 << 20;
 
-// The delivery state that one share coordinator keeps. New share partitions get only half of it, so
-// that the existing ones can continue.
+// The delivery state that one share coordinator keeps (core/coordinator/state_limit.h).
 inline constexpr size_t share_state_bytes_max = 64u << 20;
 // Ranges of offsets in the state of one share partition: its snapshot must fit into one record batch.
 inline constexpr size_t share_state_batches_max = 30'000;

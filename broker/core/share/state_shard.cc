@@ -3,15 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/share/limits.h"
+#include "broker/base/java_text.h"
 
 namespace kafka {
 
 namespace {
 
 using Ruling = ShareStateShard::Ruling;
-
-constexpr size_t state_append_bytes = 256u << 10;  // a batch of snapshots ends after so many
 
 ShareKey key_of(const ShareStateRecord& record) {
   return std::visit(
@@ -37,6 +35,11 @@ ShareSnapshotRecord snapshot_of(const ShareKey& key, std::optional<ShareState> s
 size_t bytes_of(const std::string& group_id, const ShareState& state) {
   constexpr size_t entry_bytes = 200;
   return entry_bytes + group_id.size() + state.state_batches.size() * sizeof(StateBatch);
+}
+
+// Only brokers talk to this coordinator, so each group counts as a client.
+ClientKey client_of(const ShareKey& key) {
+  return {.connection_id = static_cast<uint32_t>(java_hash(key.group_id))};
 }
 
 bool is_fenced(int32_t epoch, int32_t current) {
@@ -65,7 +68,7 @@ Result<Ruling> ShareStateShard::decide(const ShareKey& key,
                                        TimeMs now_ms) const {
   TRY(check_key(key));
   const std::optional<Entry> known = latest(key);
-  if (!known && context_.bytes > share_state_bytes_max / 2) {
+  if (!known && !limit().admits(client_of(key), nullptr, bytes_of(key.group_id, {}))) {
     return fail(ErrorCode::CoordinatorNotAvailable, "The share coordinator has no room.");
   }
   if (known && is_fenced(question.state_epoch, known->state.state_epoch)) {
@@ -128,11 +131,6 @@ Result<Ruling> ShareStateShard::decide(const ShareKey& key,
   if (is_fenced(question.state_epoch, state.state_epoch)) {
     return fail(ErrorCode::FencedStateEpoch);
   }
-  if (std::max(question.state_batches.size(), state.state_batches.size()) >
-          share_state_batches_max ||
-      context_.bytes > share_state_bytes_max) {
-    return fail(ErrorCode::CoordinatorNotAvailable, "The share coordinator has no room.");
-  }
   // A late write must not lower the start offset: the ranges below it are forgotten.
   const bool is_late = question.start_offset < state.start_offset;
   ShareUpdateValue update{.leader_epoch = state.leader_epoch,
@@ -140,6 +138,9 @@ Result<Ruling> ShareStateShard::decide(const ShareKey& key,
                           .delivery_complete_count = is_late ? state.delivery_complete_count
                                                              : question.delivery_complete_count};
   append_batches(update.state_batches, question.state_batches);
+  if (!has_room(key, *known, update)) {
+    return fail(ErrorCode::CoordinatorNotAvailable, "The share coordinator has no room.");
+  }
   return Ruling{WriteShareState::response_of(key),
                 {record_of(key, *known, std::move(update), now_ms)}};
 }
@@ -166,6 +167,26 @@ Result<Ruling> ShareStateShard::decide(const ShareKey& key, const SummarizeShare
               .delivery_complete_count = state.delivery_complete_count};
   }
   return Ruling{SummarizeShareState::response_of(key, answer)};
+}
+
+// A write that does not enlarge the state always has room, so that a group can finish its records.
+bool ShareStateShard::has_room(const ShareKey& key, const Entry& entry,
+                               const ShareUpdateValue& update) const {
+  const size_t before = entry.state.state_batches.size();
+  const size_t added_max = 2 * update.state_batches.size();  // a range can split another one
+  if (before + added_max <= share_state_batches_max &&
+      !limit().is_exceeded_by(added_max * sizeof(StateBatch))) {
+    return true;
+  }
+  if (update.state_batches.size() > share_state_batches_max) {
+    return false;
+  }
+  ShareState next = entry.state;
+  apply_update(next, update);
+  const size_t after = next.state_batches.size();
+  return after <= before ||
+         (after <= share_state_batches_max &&
+          limit().admits(client_of(key), nullptr, (after - before) * sizeof(StateBatch)));
 }
 
 ShareStateRecord ShareStateShard::record_of(const ShareKey& key, Entry entry,
@@ -196,13 +217,15 @@ void ShareStateShard::replay(const Record& record, std::optional<Entry>& entry) 
 void ShareStateShard::apply(const Record& record, TimeMs /*now_ms*/, const Purpose& purpose) {
   ShareKey key = key_of(record);
   std::optional<Entry> entry;
+  StateCharge charge{client_of(key)};
   if (auto known = entries_.extract(key)) {
     entry = std::move(known.mapped());
-    context_.bytes -= bytes_of(key.group_id, entry->state);
+    charge = entry->charge;
   }
   replay(record, entry);
+  resize(charge, entry ? bytes_of(key.group_id, entry->state) : 0);
   if (entry) {
-    context_.bytes += bytes_of(key.group_id, entry->state);
+    entry->charge = std::move(charge);
     entries_.emplace(std::move(key), std::move(*entry));
   }
   changed_since_snapshots_ = changed_since_snapshots_ || purpose == Purpose::Change;
@@ -250,8 +273,8 @@ void ShareStateShard::set_error(Response& response, ErrorCode error, std::string
 }
 
 void ShareStateShard::abandon(ErrorCode /*error*/, Output& /*out*/) {
-  for (const auto& [key, entry] : entries_) {
-    context_.bytes -= bytes_of(key.group_id, entry.state);
+  for (auto& [key, entry] : entries_) {
+    resize(entry.charge, 0);
   }
 }
 
@@ -264,11 +287,11 @@ void ShareStateShard::topics_deleted(const std::vector<DeletedTopicId>& /*topics
       tombstones.emplace_back(snapshot_of(key, std::nullopt));
     }
   }
-  append_in_batches(std::move(tombstones), Purpose::Change, out);
+  append({.records = std::move(tombstones), .is_divisible = true}, out);
 }
 
 void ShareStateShard::snapshot_all(int64_t log_end_offset, TimeMs now_ms, Output& out) {
-  if (snapshots_pending_ > 0 || !std::exchange(changed_since_snapshots_, false)) {
+  if (is_snapshotting_ || !std::exchange(changed_since_snapshots_, false)) {
     return;
   }
   std::map<ShareKey, std::optional<Entry>> all(entries_.begin(), entries_.end());
@@ -288,25 +311,8 @@ void ShareStateShard::snapshot_all(int64_t log_end_offset, TimeMs now_ms, Output
     snapshots.emplace_back(snapshot_of(key, std::move(state)));
   }
   snapshots_from_ = log_end_offset;
-  snapshots_pending_ = append_in_batches(std::move(snapshots), Purpose::Pruning, out);
-}
-
-// Returns the number of appends.
-size_t ShareStateShard::append_in_batches(std::vector<Record> records, Purpose purpose,
-                                          Output& out) {
-  const size_t appends_before = out.appends.size();
-  std::vector<Record> part;
-  size_t bytes = 0;
-  for (Record& record : records) {
-    const auto& snapshot = std::get<ShareSnapshotRecord>(record);
-    bytes += bytes_of(snapshot.key.group_id, snapshot.value.value_or(ShareState()));
-    part.push_back(std::move(record));
-    if (bytes >= state_append_bytes || &record == &records.back()) {
-      append({.records = std::exchange(part, {}), .purpose = purpose}, out);
-      bytes = 0;
-    }
-  }
-  return out.appends.size() - appends_before;
+  is_snapshotting_ = !snapshots.empty();
+  append({.records = std::move(snapshots), .purpose = Purpose::Pruning, .is_divisible = true}, out);
 }
 
 void ShareStateShard::stored(const Purpose& purpose, ErrorCode error, TimeMs /*now_ms*/,
@@ -314,7 +320,7 @@ void ShareStateShard::stored(const Purpose& purpose, ErrorCode error, TimeMs /*n
   if (purpose != Purpose::Pruning) {
     return;
   }
-  snapshots_pending_ -= 1;
+  is_snapshotting_ = false;
   if (error != ErrorCode::None) {
     snapshots_from_ = 0;
     changed_since_snapshots_ = true;

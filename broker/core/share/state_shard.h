@@ -22,6 +22,7 @@
 
 #include "broker/base/loggers.h"
 #include "broker/core/coordinator/runtime.h"
+#include "broker/core/share/limits.h"
 #include "broker/core/share/state_messages.h"
 
 namespace kafka {
@@ -29,8 +30,8 @@ namespace kafka {
 // What the shards of one broker have in common.
 struct ShareStateContext {
   int32_t updates_per_snapshot = 500;
+  size_t bytes_max = share_state_bytes_max;
   std::function<bool(const TopicIdPartition&)> exists;
-  size_t bytes = 0;  // of all states
 };
 
 struct ShareStateOutput : CoordinatorOutput<ShareStateRecord, ShareStateResponse> {};
@@ -68,12 +69,13 @@ class ShareStateShard : public CoordinatorShard<ShareStateOutput, ShareStatePurp
   // Appends a snapshot of every share partition, unless nothing changed since the last time.
   void snapshot_all(int64_t log_end_offset, TimeMs now_ms, Output& out);
   // The next leader does not need the records below this offset.
-  int64_t redundant_below() const { return snapshots_pending_ == 0 ? snapshots_from_ : 0; }
+  int64_t redundant_below() const { return is_snapshotting_ ? 0 : snapshots_from_; }
 
  private:
   struct Entry {
     ShareState state;
     int32_t updates = 0;  // since its last snapshot
+    StateCharge charge = {};
   };
 
   static void replay(const Record& record, std::optional<Entry>& entry);
@@ -82,19 +84,20 @@ class ShareStateShard : public CoordinatorShard<ShareStateOutput, ShareStatePurp
   bool is_changing(const ShareKey& key) const;
   Result<> check_key(const ShareKey& key) const;
   Record record_of(const ShareKey& key, Entry entry, ShareUpdateValue update, TimeMs now_ms) const;
-  size_t append_in_batches(std::vector<Record> records, Purpose purpose, Output& out);
+  bool has_room(const ShareKey& key, const Entry& entry, const ShareUpdateValue& update) const;
 
   ShareStateContext& context_;
   std::map<ShareKey, Entry> entries_;
   bool changed_since_snapshots_ = false;
   int64_t snapshots_from_ = 0;
-  size_t snapshots_pending_ = 0;  // appends
+  bool is_snapshotting_ = false;
 };
 
 class ShareCoordinator : public CoordinatorRuntime<ShareStateShard> {
  public:
   explicit ShareCoordinator(ShareStateContext context)
-      : CoordinatorRuntime([this] { return std::make_unique<ShareStateShard>(context_); }),
+      : CoordinatorRuntime(context.bytes_max,
+                           [this] { return std::make_unique<ShareStateShard>(context_); }),
         context_(std::move(context)) {}
 
   template <class Api>

@@ -65,7 +65,8 @@ PartitionsAnswer verify(const Result<TransactionShard*>& shard,
 }  // namespace
 
 TransactionCoordinator::TransactionCoordinator(TransactionSettings settings)
-    : CoordinatorRuntime([this] { return std::make_unique<TransactionShard>(settings_, ledger_); }),
+    : CoordinatorRuntime(settings.bytes_max,
+                         [this] { return std::make_unique<TransactionShard>(settings_, ledger_); }),
       settings_(std::move(settings)) {}
 
 Result<TransactionShard*> TransactionCoordinator::shard_for(const std::string& transactional_id,
@@ -84,6 +85,7 @@ bool TransactionCoordinator::is_new(const std::string& transactional_id) const {
 }
 
 TransactionOutput TransactionCoordinator::init_producer(const InitProducerIdRequest& request,
+                                                        const std::string& host,
                                                         const ReplyTo& reply_to, TimeMs now_ms) {
   TransactionReply reply{reply_to, InitProducerIdResponse{}};
   const std::string& id = *request.transactional_id;
@@ -110,7 +112,8 @@ TransactionOutput TransactionCoordinator::init_producer(const InitProducerIdRequ
     producer.expected = {request.producer_id, request.producer_epoch};
   }
   TransactionOutput out;
-  (*shard)->init_producer(id, producer, std::move(reply), now_ms, out);
+  (*shard)->init_producer(id, producer, {host, reply_to.connection_id}, std::move(reply), now_ms,
+                          out);
   return out;
 }
 

@@ -24,8 +24,8 @@ class TransactionCoordinator : public CoordinatorRuntime<TransactionShard> {
   // ---- requests of producers
   // Whether this broker answers for the id and does not know it: it needs a producer id.
   bool is_new(const std::string& transactional_id) const;
-  TransactionOutput init_producer(const InitProducerIdRequest& request, const ReplyTo& reply_to,
-                                  TimeMs now_ms);
+  TransactionOutput init_producer(const InitProducerIdRequest& request, const std::string& host,
+                                  const ReplyTo& reply_to, TimeMs now_ms);
   // `transactions` name only partitions that exist; `response` holds the answers for the others.
   using PartitionsRequest = AddPartitionsToTxnRequest::AddPartitionsToTxnTransaction;
   TransactionOutput add_partitions(const std::vector<PartitionsRequest>& transactions,

@@ -19,6 +19,14 @@ void put_answer(TransactionResponse& response, ErrorCode error, const ProducerId
       response);
 }
 
+size_t bytes_of(std::string_view transactional_id, const Transaction& transaction) {
+  size_t bytes = transactional_id_bytes + 2 * transactional_id.size();
+  for (const auto& [topic, indexes] : transaction.partitions) {
+    bytes += transaction_topic_bytes + topic.size() + indexes.size() * transaction_partition_bytes;
+  }
+  return bytes;
+}
+
 }  // namespace
 
 void TransactionShard::set_error(TransactionResponse& response, ErrorCode error) {
@@ -28,14 +36,17 @@ void TransactionShard::set_error(TransactionResponse& response, ErrorCode error)
 // ---- the log is the truth
 
 void TransactionShard::apply(const TransactionRecord& record, TimeMs now_ms,
-                             const TransactionPurpose& /*purpose*/) {
-  forget(record.transactional_id);
-  if (!record.transaction) {
-    return;
+                             const TransactionPurpose& purpose) {
+  Entry entry{.charge = {purpose.from}};
+  if (auto known = transactions_.extract(record.transactional_id)) {
+    timeouts_.erase({known.mapped().times_out_at_ms, known.key()});
+    entry.charge = std::move(known.mapped().charge);
   }
-  Entry entry{.transaction = *record.transaction,
-              .bytes = bytes_of(record.transactional_id, *record.transaction)};
-  ledger_.bytes += entry.bytes;
+  if (!record.transaction) {
+    return resize(entry.charge, 0);
+  }
+  entry.transaction = *record.transaction;
+  resize(entry.charge, bytes_of(record.transactional_id, entry.transaction));
   const Transaction& transaction = entry.transaction;
   if (transaction.state == TransactionState::Ongoing &&
       transaction.timeout_ms != never_times_out_ms) {
@@ -45,15 +56,6 @@ void TransactionShard::apply(const TransactionRecord& record, TimeMs now_ms,
     timeouts_.emplace(entry.times_out_at_ms, record.transactional_id);
   }
   transactions_.emplace(record.transactional_id, std::move(entry));
-}
-
-void TransactionShard::forget(std::string_view transactional_id) {
-  const auto at = transactions_.find(transactional_id);
-  if (at != transactions_.end()) {
-    timeouts_.erase({at->second.times_out_at_ms, at->first});
-    ledger_.bytes -= at->second.bytes;
-    transactions_.erase(at);
-  }
 }
 
 // The coordinator before this one decided some transactions, and perhaps did not finish them.
@@ -129,8 +131,8 @@ void TransactionShard::abandon(ErrorCode error, TransactionOutput& out) {
   for (const auto& [token, decision] : under_way()) {
     finish_parked(decision.purpose, error, out);
   }
-  for (const auto& [id, entry] : transactions_) {
-    ledger_.bytes -= entry.bytes;
+  for (auto& [id, entry] : transactions_) {
+    resize(entry.charge, 0);
   }
 }
 
@@ -146,10 +148,11 @@ void TransactionShard::store(const std::string& transactional_id, Transaction ne
 }
 
 void TransactionShard::carry_out(const std::string& transactional_id, TransactionRuling ruling,
-                                 TransactionReply reply, TransactionOutput& out) {
+                                 TransactionReply reply, TransactionOutput& out,
+                                 const ClientKey& from) {
   put_answer(reply.response, ruling.error, ruling.producer);
   if (ruling.next) {
-    store(transactional_id, std::move(*ruling.next), {}, std::move(reply), out);
+    store(transactional_id, std::move(*ruling.next), {.from = from}, std::move(reply), out);
   } else {
     out.reply(std::move(reply));
   }
@@ -170,8 +173,9 @@ const Transaction* TransactionShard::find(std::string_view transactional_id) con
 }
 
 void TransactionShard::init_producer(const std::string& transactional_id,
-                                     const ProducerRequest& request, TransactionReply reply,
-                                     TimeMs now_ms, TransactionOutput& out) {
+                                     const ProducerRequest& request, const ClientKey& from,
+                                     TransactionReply reply, TimeMs now_ms,
+                                     TransactionOutput& out) {
   const Transaction* known = find(transactional_id);
   const TransactionMoment at = moment(transactional_id, now_ms);
   TransactionRuling ruling;
@@ -179,12 +183,12 @@ void TransactionShard::init_producer(const std::string& transactional_id,
     ruling = rule_init_producer(*known, at, request);
   } else if (at.busy) {
     ruling.error = ErrorCode::ConcurrentTransactions;
-  } else if (!has_room_for(transactional_id, out)) {
+  } else if (!limit().admits(from, nullptr, bytes_of(transactional_id, {}))) {
     ruling.error = ErrorCode::CoordinatorNotAvailable;
   } else {
     ruling = rule_first_producer(at, request);
   }
-  carry_out(transactional_id, std::move(ruling), std::move(reply), out);
+  carry_out(transactional_id, std::move(ruling), std::move(reply), out, from);
 }
 
 ErrorCode TransactionShard::add_partitions(const std::string& transactional_id,

@@ -1,7 +1,7 @@
 // TransactionShard: the transactional ids in one partition of __transaction_state.
 //
 // shard.cc       requests, and what the log tells        shard_time.cc   timeouts, expiry
-// shard_view.cc  describe and list                       shard_room.cc   what all of them may take
+// shard_view.cc  describe and list
 //
 // How a shard is loaded, when records are applied and when replies leave is the same for all
 // coordinators: core/coordinator/runtime.h. Which request is granted when: rules.h.
@@ -54,13 +54,13 @@ struct TransactionLedger {
   std::vector<DecidedTransaction> decided;  // node/coordinators/transaction_markers.h takes them
   std::map<uint64_t, ParkedTransactionReply> parked;
   uint64_t last_parked_id = 0;
-  size_t bytes = 0;  // of all transactional ids
 };
 
 // What an append of transactions was for.
 struct TransactionPurpose {
   std::vector<std::string> ids = {};  // busy until then
   uint64_t parked_id = 0;             // in TransactionLedger::parked
+  ClientKey from = {};                // the client that a new id counts for
 };
 
 class TransactionShard : public CoordinatorShard<TransactionOutput, TransactionPurpose> {
@@ -93,7 +93,8 @@ class TransactionShard : public CoordinatorShard<TransactionOutput, TransactionP
 
   // ---- requests
   void init_producer(const std::string& transactional_id, const ProducerRequest& request,
-                     TransactionReply reply, TimeMs now_ms, TransactionOutput& out);
+                     const ClientKey& from, TransactionReply reply, TimeMs now_ms,
+                     TransactionOutput& out);
   // The reply `parked_id` waits for the append, if this makes one.
   ErrorCode add_partitions(const std::string& transactional_id, const ProducerIdentity& producer,
                            const TransactionPartitions& partitions, int16_t client_version,
@@ -115,22 +116,17 @@ class TransactionShard : public CoordinatorShard<TransactionOutput, TransactionP
  private:
   struct Entry {
     Transaction transaction;
-    size_t bytes = 0;
+    StateCharge charge;
     int64_t times_out_at_ms = no_deadline;  // by the steady clock; its place in timeouts_
   };
 
-  static size_t bytes_of(std::string_view transactional_id, const Transaction& transaction);
   TransactionMoment moment(std::string_view transactional_id, TimeMs now_ms) const;
   bool is_busy(std::string_view transactional_id) const { return busy_.contains(transactional_id); }
   void store(const std::string& transactional_id, Transaction next, TransactionPurpose purpose,
              std::optional<TransactionReply> reply, TransactionOutput& out);
   // Stores what was ruled, and answers then; or answers at once.
   void carry_out(const std::string& transactional_id, TransactionRuling ruling,
-                 TransactionReply reply, TransactionOutput& out);
-  void forget(std::string_view transactional_id);
-  // Whether one more id fits. If not, ids without a transaction are on their way out.
-  bool has_room_for(const std::string& transactional_id, TransactionOutput& out);
-  void remove_ids(const std::vector<std::string>& ids, TransactionOutput& out);
+                 TransactionReply reply, TransactionOutput& out, const ClientKey& from = {});
   void hand_over(const std::string& transactional_id, const Transaction& transaction, bool again);
   void finish_parked(const TransactionPurpose& purpose, ErrorCode error, TransactionOutput& out);
   int64_t first_check_from(int64_t at_ms, int64_t interval_ms) const;

@@ -10,13 +10,6 @@
 
 namespace kafka {
 
-namespace {
-
-// One append removes so many ids, so that its batch stays below message.max.bytes.
-constexpr size_t removed_per_append_max = 1'000;
-
-}  // namespace
-
 int64_t TransactionShard::first_check_from(int64_t at_ms, int64_t interval_ms) const {
   const int64_t elapsed_ms = std::max(at_ms, checked_ms_ + 1) - settings_.started_ms;
   return settings_.started_ms + (elapsed_ms + interval_ms - 1) / interval_ms * interval_ms;
@@ -66,27 +59,17 @@ void TransactionShard::abort_timed_out(TimeMs now_ms, TransactionOutput& out) {
 }
 
 void TransactionShard::expire(TimeMs now_ms, TransactionOutput& out) {
-  std::vector<std::string> expired;
+  Decision tombstones{.is_divisible = true};
   for (const auto& [id, entry] : transactions_) {
     const Transaction& transaction = entry.transaction;
     if (transaction.is_idle() && !is_busy(id) &&
         transaction.updated_at <= now_ms.wall - settings_.expiration_ms) {
-      expired.push_back(id);
+      busy_.insert(id);
+      tombstones.records.push_back({id, std::nullopt});
+      tombstones.purpose.ids.push_back(id);
     }
   }
-  remove_ids(expired, out);
-}
-
-void TransactionShard::remove_ids(const std::vector<std::string>& ids, TransactionOutput& out) {
-  for (size_t begin = 0; begin < ids.size(); begin += removed_per_append_max) {
-    Decision tombstones;
-    for (size_t i = begin; i < std::min(ids.size(), begin + removed_per_append_max); ++i) {
-      busy_.insert(ids[i]);
-      tombstones.records.push_back({ids[i], std::nullopt});
-      tombstones.purpose.ids.push_back(ids[i]);
-    }
-    append(std::move(tombstones), out);
-  }
+  append(std::move(tombstones), out);
 }
 
 }  // namespace kafka

@@ -63,6 +63,13 @@ void CoordinatorDriver<Shard>::run(Output output) {
     }
     output = std::move(next);
   }
+  if (StateLimit& limit = coordinator_.limit(); limit.take_warning()) {
+    log_warn(Shard::logger,
+             "The state of {} takes {} bytes, and its limit is {}. Requests that would add to it "
+             "get COORDINATOR_NOT_AVAILABLE if their client has added much ({} so far). Nothing is "
+             "deleted; delete the groups or stop the clients that you do not need.",
+             Shard::internal_topic, limit.total_bytes(), limit.bytes_max(), limit.refusals());
+  }
   arm();
 }
 
@@ -108,45 +115,70 @@ void CoordinatorDriver<Shard>::write(std::span<Append> appends, Output& next) {
       partition->leader_epoch() != first.leader_epoch) {
     return fail_all(ErrorCode::NotLeaderOrFollower);
   }
-  std::optional<Bytes> batch =
-      batch_of(appends, static_cast<size_t>(partition->topic().config->max_message_bytes));
-  if (!batch && appends.size() > 1) {
+  std::vector<const Record*> records;
+  for (const Append& append : appends) {
+    for (const Record& record : *append.records) {
+      records.push_back(&record);
+    }
+  }
+  // All batches are encoded before the first is written, so a record that is too large writes none.
+  std::vector<Bytes> batches;
+  const auto bytes_max = static_cast<size_t>(partition->topic().config->max_message_bytes);
+  if (!add_batches(first, records, appends.size() == 1 && first.is_divisible, bytes_max, batches)) {
+    if (appends.size() == 1) {
+      return fail_all(ErrorCode::MessageTooLarge);
+    }
     write(appends.first(appends.size() / 2), next);
     return write(appends.subspan(appends.size() / 2), next);
   }
-  if (!batch) {
-    return fail_all(ErrorCode::MessageTooLarge);
-  }
-  const Result<AppendInfo> appended =
-      partition->append_as_leader(*batch, acks_all, now_ms_, terms_of(first.transaction));
-  if (!appended) {
-    log_error(Shard::logger, "Cannot append to {}: {}", to_string(partition->name()),
-              appended.error().message);
-    return fail_all(appended.error().code);
+  int64_t end_offset = 0;
+  for (Bytes& batch : batches) {
+    const Result<AppendInfo> appended =
+        partition->append_as_leader(batch, acks_all, now_ms_, terms_of(first.transaction));
+    if (!appended) {
+      log_error(Shard::logger, "Cannot append to {}: {}", to_string(partition->name()),
+                appended.error().message);
+      return fail_all(appended.error().code);
+    }
+    end_offset = appended->last_offset + 1;
   }
   for (Append& append : appends) {
-    await_commit(std::move(append), *partition, appended->last_offset + 1, next);
+    await_commit(std::move(append), *partition, end_offset, next);
   }
+}
+
+// Returns false if the records do not fit.
+template <class Shard>
+bool CoordinatorDriver<Shard>::add_batches(const Append& like,
+                                           std::span<const Record* const> records, bool may_divide,
+                                           size_t bytes_max, std::vector<Bytes>& batches) const {
+  if (std::optional<Bytes> batch = batch_of(like, records, bytes_max)) {
+    batches.push_back(std::move(*batch));
+    return true;
+  }
+  const size_t half = records.size() / 2;
+  return may_divide && half > 0 &&
+         add_batches(like, records.first(half), true, bytes_max, batches) &&
+         add_batches(like, records.subspan(half), true, bytes_max, batches);
 }
 
 // nullopt if the batch would be too large.
 template <class Shard>
-std::optional<Bytes> CoordinatorDriver<Shard>::batch_of(std::span<const Append> appends,
+std::optional<Bytes> CoordinatorDriver<Shard>::batch_of(const Append& like,
+                                                        std::span<const Record* const> records,
                                                         size_t bytes_max) const {
-  BatchFields fields = fields_in(appends.front().transaction);
+  BatchFields fields = fields_in(like.transaction);
   fields.codec = writes_.codec;
   const size_t plain_bytes_max =
       fields.codec == Codec::None ? bytes_max : std::max(bytes_max, bytes_to_compress_max);
   BatchBuilder builder(fields);
-  for (const Append& append : appends) {
-    for (const auto& record : *append.records) {
-      if (builder.size() > plain_bytes_max) {
-        return std::nullopt;  // however many more there are
-      }
-      const KeyAndValue bytes = Shard::encode(record);
-      builder.add(now_ms_.wall, bytes.key,
-                  bytes.value ? std::optional<BytesView>(*bytes.value) : std::nullopt);
+  for (const Record* record : records) {
+    if (builder.size() > plain_bytes_max) {
+      return std::nullopt;  // however many more there are
     }
+    const KeyAndValue bytes = Shard::encode(*record);
+    builder.add(now_ms_.wall, bytes.key,
+                bytes.value ? std::optional<BytesView>(*bytes.value) : std::nullopt);
   }
   Bytes batch = builder.build();
   return batch.size() > bytes_max ? std::nullopt : std::optional(std::move(batch));

@@ -1,5 +1,5 @@
 // CoordinatorDriver: connects one coordinator to the node. It appends the records of each decision to
-// the internal topic as one batch, sends the replies, and sets a timer for the next deadline.
+// the internal topic, sends the replies, and sets a timer for the next deadline.
 //
 //   this broker becomes the leader    on_role() -> load(): reads the partition, 4 MiB an event, so
 //     of a partition                  that other requests are served in between, and waits until
@@ -40,7 +40,8 @@ template <class Shard>
 class CoordinatorDriver : public PartitionListener {
  public:
   using Output = typename Shard::Output;
-  using Append = CoordinatorAppend<typename Shard::Record>;
+  using Record = typename Shard::Record;
+  using Append = CoordinatorAppend<Record>;
 
   CoordinatorDriver(CoordinatorRuntime<Shard>& coordinator, Node& node, ReplicaTable& replicas,
                     Timers& timers, const TimeMs& now_ms)
@@ -94,7 +95,10 @@ class CoordinatorDriver : public PartitionListener {
   void append(Append append, Output& next);
   void write_lingering(int32_t partition, Output& next);
   void write(std::span<Append> appends, Output& next);
-  std::optional<Bytes> batch_of(std::span<const Append> appends, size_t bytes_max) const;
+  bool add_batches(const Append& like, std::span<const Record* const> records, bool may_divide,
+                   size_t bytes_max, std::vector<Bytes>& batches) const;
+  std::optional<Bytes> batch_of(const Append& like, std::span<const Record* const> records,
+                                size_t bytes_max) const;
   void await_commit(Append append, const Partition& partition, int64_t end_offset, Output& next);
   int64_t next_deadline_ms();
   void advance_writes(Output& next);

@@ -81,6 +81,7 @@ GroupSettings group_settings(const BrokerConfig& config, const Node& node) {
   settings.offset_metadata_max_bytes = config.offset_metadata_max_bytes;
   settings.offsets_retention_ms = config.offsets_retention_minutes * 60'000;
   settings.offsets_retention_check_interval_ms = config.offsets_retention_check_interval_ms;
+  settings.bytes_max = config.coordinator_bytes_max.value_or(settings.bytes_max);
   settings.streams = streams_group_settings(config);
   settings.consumer = consumer_group_settings(config);
   settings.share = share_group_settings(config);
@@ -97,6 +98,7 @@ TransactionSettings transaction_settings(const BrokerConfig& config, Node& node)
   settings.expiration_ms = config.transactional_id_expiration_ms;
   settings.expiry_check_interval_ms =
       config.transaction_remove_expired_transaction_cleanup_interval_ms;
+  settings.bytes_max = config.coordinator_bytes_max.value_or(settings.bytes_max);
   settings.started_ms = node.now_ms();
   settings.new_producer_id = [&node] { return node.producer_ids().take(); };
   settings.version = [&node] { return node.image().feature_level("transaction.version"); };
@@ -105,6 +107,7 @@ TransactionSettings transaction_settings(const BrokerConfig& config, Node& node)
 
 ShareStateContext share_state_context(const BrokerConfig& config, const Node& node) {
   return {.updates_per_snapshot = config.share_coordinator_snapshot_update_records_per_snapshot,
+          .bytes_max = config.coordinator_bytes_max.value_or(share_state_bytes_max),
           .exists = [&node](const TopicIdPartition& id) {
             const TopicImage* topic = node.image().topic(id.topic_id);
             return topic != nullptr && topic->partition(id.partition) != nullptr;

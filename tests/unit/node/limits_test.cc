@@ -498,7 +498,7 @@ class LimitsTest : public ShareLimits {
            ErrorCode::CoordinatorNotAvailable) {
       ++made;
     }
-    EXPECT_LE(groups.coordinator.ledger().bytes.total(), groups_bytes_max);
+    EXPECT_LE(groups.coordinator.limit().total_bytes(), groups_bytes_max);
     EXPECT_NE(groups.join("honest", {.host = "/10.0.0.2", .connection = 2}),
               ErrorCode::CoordinatorNotAvailable);
   }
@@ -612,7 +612,7 @@ class LimitsTest : public ShareLimits {
       InitProducerIdRequest request;
       request.transactional_id = std::to_string(made) + std::string(name_bytes, 'x');
       request.transaction_timeout_ms = 1'000;
-      TransactionOutput asked = coordinator.init_producer(request, {}, {});
+      TransactionOutput asked = coordinator.init_producer(request, "10.0.0.1", {}, {});
       for (const TransactionAppend& append : std::exchange(asked.appends, {})) {
         coordinator.appended(append, ErrorCode::None, {}, asked);
       }

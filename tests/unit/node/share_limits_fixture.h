@@ -58,11 +58,13 @@ class ShareLimits : public NodeTest {
   }
   void share_state_bytes() {
     States states;
-    states.context.bytes = share_state_bytes_max / 2 + 1;
+    states.runtime.finish_loading(0, 0);
+    StateCharge others{{.connection_id = 1}};
+    states.runtime.limit().resize(others, share_state_bytes_max, false);
+    EXPECT_EQ(states.ask<InitializeShareState>("new"), ErrorCode::None);
+    states.runtime.limit().resize(others, 2 * share_state_bytes_max, false);
     EXPECT_EQ(states.ask<InitializeShareState>("new"), ErrorCode::CoordinatorNotAvailable);
     EXPECT_EQ(states.ask<WriteShareState>("g"), ErrorCode::None);
-    states.context.bytes = share_state_bytes_max + 1;
-    EXPECT_EQ(states.ask<WriteShareState>("g"), ErrorCode::CoordinatorNotAvailable);
   }
   void share_state_ranges() {
     States states;
@@ -94,7 +96,7 @@ class ShareLimits : public NodeTest {
 
     ShareStateContext context{.exists = [](const TopicIdPartition&) { return true; }};
     CoordinatorRuntime<ShareStateShard> runtime{
-        [this] { return std::make_unique<ShareStateShard>(context); }};
+        share_state_bytes_max, [this] { return std::make_unique<ShareStateShard>(context); }};
     ShareStateOutput out;
     ShareStateShard& shard = runtime.begin_loading(0, 0, out);
   };

@@ -314,27 +314,6 @@ void Group::revive(TimeMs now_ms) {
   become(GroupState::Empty, now_ms);
 }
 
-void Group::dissolve(TimeMs now_ms, GroupEffects& effects) {
-  std::vector<std::string> ids;
-  for (const auto& [id, deadline_ms] : pending_) {
-    ids.push_back(id);
-  }
-  for (const auto& [id, member] : members_.all()) {
-    ids.push_back(id);
-  }
-  for (const std::string& id : ids) {
-    remove_member(id, effects);
-  }
-  join_deadline_ms_ = sync_deadline_ms_ = no_deadline;
-  initial_delay_running_ = false;
-  if (can_rebalance() && !is(GroupState::Empty)) {
-    become(GroupState::PreparingRebalance, now_ms);
-  }
-  if (is(GroupState::PreparingRebalance)) {
-    begin_generation(now_ms);
-  }
-}
-
 void Group::abandon(ErrorCode error, GroupEffects& effects) {
   for (auto& [id, member] : members_.all()) {
     refuse_parked(member, error, effects);

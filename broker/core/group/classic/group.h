@@ -40,9 +40,11 @@
 #include "broker/base/time_ms.h"
 #include "broker/core/group/classic/members.h"
 #include "broker/core/group/consumer/settings.h"
+#include "broker/core/group/limits.h"
 #include "broker/core/group/output.h"
 #include "broker/core/group/share/settings.h"
 #include "broker/core/group/streams/settings.h"
+#include "broker/core/shares.h"
 #include "protocol/api/12_heartbeat.h"
 #include "protocol/api/15_describe_groups.h"
 #include "protocol/error.h"
@@ -63,6 +65,7 @@ struct GroupSettings {
   int32_t offset_metadata_max_bytes = 4'096;
   int64_t offsets_retention_ms = 7LL * 24 * 60 * 60 * 1000;
   int64_t offsets_retention_check_interval_ms = 600'000;
+  size_t bytes_max = groups_bytes_max;
   StreamsGroupSettings streams = {};
   ConsumerGroupSettings consumer = {};
   ShareGroupSettings share = {};
@@ -86,10 +89,10 @@ struct GroupCause {
 };
 std::string_view name(GroupCause::What what);  // "joined"
 
-// What the broker knows about the sender of a JoinGroup, besides the request's fields.
 // Whether a client has the right on a topic that its request needs.
 using TopicFilter = std::function<bool(std::string_view topic)>;
 
+// What the broker knows about the sender of a JoinGroup, besides the request's fields.
 struct Joiner {
   ReplyTo reply_to;
   std::string client_id;
@@ -99,6 +102,7 @@ struct Joiner {
   // From v4 on a new dynamic member first gets its id and must rejoin with it (KIP-394). So a
   // client that gives up leaves no unused member in the group.
   bool must_know_its_id() const { return reply_to.api_version >= 4; }
+  ClientKey client() const { return {client_host, reply_to.connection_id}; }
 };
 
 // A value of this group that must be stored, and what it was for.
@@ -164,8 +168,6 @@ class Group {
   // A group that is being deleted is Dead until its tombstone is stored; a failure restores it.
   void begin_deletion(TimeMs now_ms);
   void revive(TimeMs now_ms);
-  // Removes all members and answers their parked requests. The group is then Empty.
-  void dissolve(TimeMs now_ms, GroupEffects& effects);
   // This broker is no longer its coordinator: every parked request is told so.
   void abandon(ErrorCode error, GroupEffects& effects);
 

@@ -66,7 +66,7 @@ void ShareGroup::apply(const ShareAssignmentRecord& record, TimeMs now_ms) {
 void ShareGroup::apply(const SharePartitionsRecord& record, TimeMs /*now_ms*/) {
   stateful_ = record.value ? StatefulPartitions::of(*record.value) : StatefulPartitions();
   stateful_bytes_ =
-      (count_of(stateful_.initializing) + count_of(stateful_.initialized)) * share_partition_bytes;
+      (count_of(stateful_.initializing) + count_of(stateful_.initialized)) * share_state_bytes(id_);
 }
 
 ShareMember& ShareGroup::member_or_new(const std::string& member_id, TimeMs now_ms) {

@@ -70,7 +70,7 @@ class UniqueNames : public testing::Test {
     return out.replies.empty() ? std::nullopt : std::optional(out.replies[0].response);
   }
 
-  CoordinatorRuntime<NameShard> coordinator;
+  CoordinatorRuntime<NameShard> coordinator{SIZE_MAX};
 };
 
 TEST_F(UniqueNames, AReplyWaitsForItsRecords) {

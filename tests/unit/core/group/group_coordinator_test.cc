@@ -236,19 +236,19 @@ TEST_F(GroupDoor, AFloodOfMembershipDataIsRefusedAndLeavesNoTrace) {
     accepted += replies.empty() ? 1 : 0;  // parked
   }
   EXPECT_EQ(accepted, 2);
-  EXPECT_LE(coordinator.ledger().bytes.total(), groups_bytes_max);
+  EXPECT_LE(coordinator.limit().total_bytes(), groups_bytes_max);
   EXPECT_EQ(coordinator.ledger().groups, 2U);
   GroupOutput none;
   coordinator.unload(0, none);
   EXPECT_EQ(none.replies.size(), 2U);  // all that waited are told
-  EXPECT_EQ(coordinator.ledger().bytes.total(), 0U);
+  EXPECT_EQ(coordinator.limit().total_bytes(), 0U);
   EXPECT_EQ(coordinator.ledger().groups, 0U);
 }
 
 // Groups that only keep offsets, each ten with this much metadata.
 struct FullCoordinator : GroupDoor {
   FullCoordinator() {
-    coordinator.set_connected([this](uint64_t id) { return id != gone; });
+    coordinator.set_connected([this](uint64_t id) { return id != 0 && id != gone; });
   }
   ErrorCode commit(const std::string& group, uint64_t connection, const std::string& host,
                    size_t metadata_bytes = 4'000) {
@@ -271,6 +271,19 @@ struct FullCoordinator : GroupDoor {
     return made;
   }
   bool exists(const std::string& group) { return coordinator.shard(0)->find(group) != nullptr; }
+  // The coordinator loads so many groups of the size that commit() makes.
+  void load(size_t groups) {
+    GroupOutput none;
+    GroupShard& shard = coordinator.begin_loading(0, 6, none);
+    for (size_t group = 0; group < groups; ++group) {
+      for (int32_t i = 0; i < 10; ++i) {
+        shard.apply(OffsetRecord{{"loaded-" + std::to_string(group), "t", i},
+                                 {{.metadata = std::string(4'000, 'm')}}},
+                    {}, {});
+      }
+    }
+    coordinator.finish_loading(0, 0);
+  }
 
   uint64_t gone = 0;
 };
@@ -279,12 +292,59 @@ TEST_F(FullCoordinator, WhoFillsItIsRefusedAndOthersAreNot) {
   ASSERT_EQ(commit("before", 5, "/10.0.0.1"), ErrorCode::None);
   const size_t made = fill(7, "/10.0.0.1");
   EXPECT_GT(made, 1'000U);
-  EXPECT_LE(coordinator.ledger().bytes.total(), groups_bytes_max);
+  EXPECT_LE(coordinator.limit().total_bytes(), groups_bytes_max);
   EXPECT_EQ(commit("elsewhere", 8, "/10.0.0.2"), ErrorCode::None);
   EXPECT_EQ(commit("beside it", 9, "/10.0.0.1"), ErrorCode::None);
   EXPECT_TRUE(exists("before"));
-  EXPECT_TRUE(exists("flood-0"));  // the newest go first
-  EXPECT_FALSE(exists("flood-" + std::to_string(made - 1)));
+  EXPECT_EQ(coordinator.ledger().groups, made + 3);
+  EXPECT_TRUE(coordinator.limit().take_warning());
+}
+
+TEST_F(FullCoordinator, LoadedGroupsAboveTheLimitStayAndStopNobody) {
+  load(4'000);
+  ASSERT_GT(coordinator.limit().total_bytes(), 2 * groups_bytes_max);
+  EXPECT_EQ(commit("loaded-0", 5, "/10.0.0.1", 4'050), ErrorCode::None);
+  EXPECT_EQ(commit("new", 5, "/10.0.0.1"), ErrorCode::None);
+  const size_t made = fill(7, "/10.0.0.1");
+  EXPECT_LT(made * 40'000, groups_bytes_max / 8);
+  EXPECT_EQ(commit("after the flood", 8, "/10.0.0.1"), ErrorCode::None);
+  EXPECT_EQ(coordinator.shard(0)->offsets().size(), 10 * (4'000 + made + 2));
+}
+
+TEST_F(FullCoordinator, TheLargestClientLosesNothingToAFlood) {
+  for (int i = 0; i < 1'000; ++i) {
+    ASSERT_EQ(commit("mirror-" + std::to_string(i), 5, "/10.0.0.1"), ErrorCode::None);
+  }
+  gone = 5;
+  const size_t made = fill(7, "/10.0.0.2");
+  EXPECT_EQ(commit("new", 8, "/10.0.0.3"), ErrorCode::None);
+  EXPECT_EQ(coordinator.shard(0)->offsets().size(), 10 * (1'000 + made + 1));
+}
+
+TEST_F(FullCoordinator, AFloodThatReconnectsIsBoundedAndLeavesRoom) {
+  uint64_t connection = 10;
+  size_t groups = 0;
+  for (int refusals = 0; refusals < 200;) {
+    if (commit(std::to_string(groups++), connection, "/10.0.0.1") != ErrorCode::None) {
+      ++refusals;
+      ++connection;
+    }
+  }
+  EXPECT_LE(coordinator.limit().total_bytes(), groups_bytes_max / 2 * 3);
+  EXPECT_EQ(commit("small, beside it", 5, "/10.0.0.1", 0), ErrorCode::None);
+  EXPECT_EQ(commit("elsewhere", 6, "/10.0.0.2"), ErrorCode::None);
+}
+
+TEST_F(FullCoordinator, AMemberOfTheFloodingClientMayRejoin) {
+  JoinGroupRequest request = join_request();
+  const auto send = [&] { return settle(coordinator.join(request, {"c", "/h"}, {7, 1, 0, 3}, {})); };
+  send();
+  request.member_id = coordinator.describe("g", 5).members.at(0).member_id;
+  fill(7, "/h");
+  const auto replies = send();  // It answers only the first JoinGroup, which this one replaces.
+  ASSERT_EQ(replies.size(), 1U);
+  EXPECT_EQ(error_of(std::get<JoinGroupResponse>(replies[0].response)),
+            ErrorCode::RebalanceInProgress);
 }
 
 TEST_F(FullCoordinator, OffsetsThatAreThereAreCommittedAnewByAnybody) {
@@ -302,43 +362,11 @@ TEST_F(FullCoordinator, EmptyGroupsThatWereLeftBehindGoFirst) {
   EXPECT_TRUE(exists("flood-" + std::to_string(made - 1)));
 }
 
-TEST_F(FullCoordinator, AGroupWithMembersGoesLastAndItsMembersAreTold) {
-  JoinGroupRequest request = join_request("large");
-  request.protocols[0].metadata.resize(groups_bytes_max - (1 << 20));
-  EXPECT_TRUE(
-      settle(coordinator.join(request, {"c", "/10.0.0.1"}, {3, 1, 0, 3, 0}, TimeMs{})).empty());
-  OffsetCommitRequest commit;
-  commit.group_id = "honest";
-  commit.topics = {{"t", {}, {}}};
-  for (int32_t i = 0; i < 10'000; ++i) {
-    commit.topics[0].partitions.push_back({i, 1});
-  }
-  const auto replies =
-      settle(coordinator.commit_offsets(commit, {}, {{4, 1, 0, 9, 0}, {"/10.0.0.2", 4}}, {1, 1}));
-  ASSERT_EQ(replies.size(), 2U);
-  EXPECT_EQ(error_of(std::get<JoinGroupResponse>(replies[0].response)), ErrorCode::UnknownMemberId);
-  EXPECT_FALSE(exists("large"));
-  EXPECT_TRUE(exists("honest"));
-}
-
 TEST_F(GroupDoor, PendingMembersAreBounded) {
   for (size_t i = 0; i < pending_members_per_group_max; ++i) {
     ASSERT_EQ(error_of(join(join_request())), ErrorCode::MemberIdRequired);
   }
   EXPECT_EQ(error_of(join(join_request())), ErrorCode::GroupMaxSizeReached);
-}
-
-TEST_F(GroupDoor, TombstonesComeInBatchesThatFit) {
-  OffsetCommitRequest commit;
-  commit.group_id = "g";
-  commit.topics = {{"t", {}, {}}};
-  for (int32_t i = 0; i < 2500; ++i) {
-    commit.topics[0].partitions.push_back({i, 1});
-  }
-  settle(coordinator.commit_offsets(commit, {}, {in_version(9)}, TimeMs{}));
-  GroupOutput output;
-  coordinator.topics_deleted({{"t", {}}}, output);
-  EXPECT_EQ(output.appends.size(), 3U);
 }
 
 }  // namespace

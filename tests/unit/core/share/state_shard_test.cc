@@ -38,7 +38,7 @@ class ShareStates : public testing::Test {
   }
 
   bool topic_exists_ = true;
-  ShareCoordinator coordinator_{{.exists = [this](const auto&) { return topic_exists_; }}};
+  ShareCoordinator coordinator_{{.bytes_max = 100'000, .exists = [this](const auto&) { return topic_exists_; }}};
 };
 
 TEST_F(ShareStates, LateRequestsUndoNothing) {
@@ -68,6 +68,29 @@ TEST_F(ShareStates, TheLogIsRedundantOnlyOnceAllSnapshotsAreStored) {
   commit(snapshots);
   EXPECT_EQ(coordinator_.shard(0)->redundant_below(), 8);
   EXPECT_EQ(start_offset(), 10);
+}
+
+TEST_F(ShareStates, LoadedStateAboveTheLimitRefusesOnlyLargeGrowth) {
+  ShareStateOutput none;
+  ShareStateShard& shard = coordinator_.begin_loading(0, 1, none);
+  for (int32_t partition = 0; partition < 2'000; ++partition) {
+    shard.apply(ShareSnapshotRecord{{"g", Uuid{0, 1}, partition}, {{.state_epoch = 2}}}, {}, {});
+  }
+  coordinator_.finish_loading(0, 0);
+  const auto write_ranges = [&](int64_t count) {
+    WriteShareState::Question question{.state_epoch = 2};
+    for (int64_t i = 0; i < count; ++i) {
+      question.state_batches.push_back({2 * i, 2 * i, 2, 1});
+    }
+    return ErrorCode{answer_in<WriteShareState>(commit(ask<WriteShareState>(question))).error_code};
+  };
+  EXPECT_EQ(write_ranges(3), ErrorCode::None);
+  EXPECT_EQ(write_ranges(1'000), ErrorCode::CoordinatorNotAvailable);
+  commit(write(10));
+  EXPECT_EQ(start_offset(), 10);
+  const auto added =
+      commit(coordinator_.ask<InitializeShareState>({"new", {Uuid{0, 1}, 0}}, {}, {}, {}));
+  EXPECT_EQ(answer_in<InitializeShareState>(added).error_code, 0);
 }
 
 TEST_F(ShareStates, AnIdleCoordinatorWritesNothing) {

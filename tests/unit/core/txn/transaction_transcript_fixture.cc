@@ -369,8 +369,8 @@ void TransactionTranscript::init(const Command& command) {
     request.producer_id = client.producer.id;
     request.producer_epoch = client.producer.epoch;
   }
-  drive(coordinator_->init_producer(request, ask(who, static_cast<int16_t>(command.number("v", 5))),
-                                    now_ms_));
+  drive(coordinator_->init_producer(
+      request, who, ask(who, static_cast<int16_t>(command.number("v", 5))), now_ms_));
 }
 
 void TransactionTranscript::add(const Command& command, bool verify_only) {
