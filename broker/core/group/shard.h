@@ -256,6 +256,9 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   void remove_from(const ShareGroup& group, const std::vector<std::string>& members,
                    std::optional<GroupReply> reply, TimeMs now_ms, GroupOutput& out);
   // shard_share_groups.cc
+  // Whether an administrator's request has to wait. It also waits for a change of the delivery
+  // state that the last member began.
+  bool must_wait_for_share_group(const std::string& group_id);
   Result<const ShareGroup*> idle_share_group(const std::string& group_id) const;
   void change_share_state(const ShareGroup& group, ShareStateChange wanted, const Joiner& asker,
                           GroupResponse response, GroupOutput& out);

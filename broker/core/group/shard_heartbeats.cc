@@ -61,8 +61,10 @@ void GroupShard::decision_over(const std::string& group_id, bool stored, TimeMs 
     waiting.pop_front();
     next.run(now_ms, out);
   }
-  if (!waiting.empty()) {
-    deciding_.find(group_id)->second = std::move(waiting);
+  if (!waiting.empty()) {  // The request that ran last may have put its own next step there.
+    std::deque<PostponedRequest>& queue = deciding_.find(group_id)->second;
+    waiting.insert(waiting.begin(), queue.begin(), queue.end());
+    queue = std::move(waiting);
   }
   if (Entry* group = entry(group_id)) {
     queue_wake(*group);  // a time limit may have passed in the meantime

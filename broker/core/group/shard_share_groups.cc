@@ -97,11 +97,18 @@ void GroupShard::remove_from(const ShareGroup& group, const std::vector<std::str
 
 // ---- start offsets
 
+bool GroupShard::must_wait_for_share_group(const std::string& group_id) {
+  ShareGroup* group = group_as<ShareGroup>(group_id);
+  if (group != nullptr && group->is_empty() && group->is_changing_state() &&
+      deciding_.try_emplace(group_id).second) {
+    group->block_until_changed();
+  }
+  return is_deciding(group_id);
+}
+
 Result<const ShareGroup*> GroupShard::idle_share_group(const std::string& group_id) const {
   const ShareGroup* group = TRY(find_as<ShareGroup>(group_id));
-  const ErrorCode error = group->is_empty() && group->is_changing_state()
-                              ? ErrorCode::CoordinatorLoadInProgress
-                              : group->may_delete();
+  const ErrorCode error = group->may_delete();
   if (error != ErrorCode::None) {
     return fail(error, std::string(kafka::describe(error)));
   }
@@ -113,7 +120,7 @@ void GroupShard::alter_share_offsets(const AlterShareGroupOffsetsRequest& reques
                                      const Joiner& asker, TimeMs now_ms, GroupOutput& out) {
   using Answer = AlterShareGroupOffsetsResponse;
   const std::string& id = request.group_id;
-  if (is_deciding(id)) {
+  if (must_wait_for_share_group(id)) {
     return postpone_heartbeat<Answer>(&GroupShard::alter_share_offsets, request, asker, out);
   }
   const ShareGroup fresh(id, settings_.share, now_ms);
@@ -147,7 +154,7 @@ void GroupShard::alter_share_offsets(const AlterShareGroupOffsetsRequest& reques
 void GroupShard::delete_share_offsets(const DeleteShareGroupOffsetsRequest& request,
                                       const Joiner& asker, TimeMs /*now_ms*/, GroupOutput& out) {
   using Answer = DeleteShareGroupOffsetsResponse;
-  if (is_deciding(request.group_id)) {
+  if (must_wait_for_share_group(request.group_id)) {
     return postpone_heartbeat<Answer>(&GroupShard::delete_share_offsets, request, asker, out);
   }
   const auto group = idle_share_group(request.group_id);

@@ -67,8 +67,9 @@ class ShareGroup {
   bool must_check(uint64_t topics_version) const { return checked_version_ < topics_version; }
   // The last request to the share coordinators; one runs at a time. Null: none since the group loaded.
   const ShareStateChange* last_change() const { return last_change_.get(); }
-  void note_change(std::shared_ptr<const ShareStateChange> change) { last_change_ = change; }
+  void note_change(std::shared_ptr<ShareStateChange> change) { last_change_ = change; }
   bool is_changing_state() const { return last_change_ && !last_change_->is_over; }
+  void block_until_changed() { last_change_->blocks_group = true; }
 
   // ---- questions
   const std::string& id() const { return id_; }
@@ -111,7 +112,7 @@ class ShareGroup {
   std::map<std::string, PartitionSet, std::less<>> targets_;
   StatefulPartitions stateful_;
   MemberDeadlines deadlines_;
-  std::shared_ptr<const ShareStateChange> last_change_;
+  std::shared_ptr<ShareStateChange> last_change_;
   uint64_t checked_version_ = 0;
   size_t member_bytes_ = 0;
   size_t stateful_bytes_ = 0;
