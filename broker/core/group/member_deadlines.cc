@@ -43,7 +43,8 @@ void MemberDeadlines::expect_action(std::string_view member_id, int32_t timeout_
                                     int64_t now_ms) {
   change(member_id, [&](OfMember& member) {
     if (anew || member.action_ms == INT64_MAX) {
-      member.action_ms = now_ms + std::max(timeout_ms, 1);
+      member.action_timeout_ms = std::max(timeout_ms, 1);
+      member.action_ms = now_ms + member.action_timeout_ms;
     }
   });
 }
@@ -66,14 +67,20 @@ std::vector<std::string> MemberDeadlines::expire(int32_t retry_ms, int64_t now_m
     late.push_back(due->second);
   }
   std::ranges::sort(late);
-  for (const std::string& id : late) {
+  std::erase_if(late, [&](const std::string& id) {
+    bool has_more_time = false;
     change(id, [&](OfMember& member) {
+      if (!member.expired) {
+        member.action_ms = std::max(member.action_ms, resumed_ms_ + member.action_timeout_ms);
+      }
+      has_more_time = member.due_ms() > now_ms;
       for (int64_t* deadline : {&member.session_ms, &member.action_ms}) {
         *deadline = *deadline <= now_ms ? now_ms + retry_ms : *deadline;
       }
-      member.expired = true;
+      member.expired = !has_more_time;
     });
-  }
+    return has_more_time;
+  });
   return late;
 }
 

@@ -31,6 +31,9 @@ class MemberDeadlines {
   void expect_revocation(std::string_view member_id, int32_t epoch, int32_t timeout_ms,
                          int64_t now_ms);
   void action_done(std::string_view member_id);
+  // Until now, the coordinator could not store what members did. So each gets its whole time for an
+  // action again, unless it had already missed a deadline.
+  void resume(int64_t now_ms) { resumed_ms_ = now_ms; }
 
   // The members that missed a deadline, by id. They are due again after `retry_ms`, in case the
   // coordinator cannot store their removal.
@@ -42,6 +45,7 @@ class MemberDeadlines {
   struct OfMember {
     int64_t session_ms = INT64_MAX;
     int64_t action_ms = INT64_MAX;
+    int32_t action_timeout_ms = 0;
     int32_t revocation_epoch = -1;
     bool expired = false;
 
@@ -53,6 +57,7 @@ class MemberDeadlines {
 
   std::map<std::string, OfMember, std::less<>> members_;
   std::set<std::pair<int64_t, std::string>> queue_;  // every member, by its due_ms()
+  int64_t resumed_ms_ = INT64_MIN;
 };
 
 }  // namespace kafka

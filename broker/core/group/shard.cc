@@ -150,6 +150,7 @@ void GroupShard::activate(int64_t now_ms) {
       for (const auto& [member_id, member] : group.members()) {
         begin_session(group, member_id, now_ms);
       }
+      group.deadlines().resume(now_ms);
     });
     queue_wake(entry);
   }
@@ -272,7 +273,11 @@ void GroupShard::stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now
   if (undecided != nullptr) {  // what it found out about the topics is lost
     undecided->group.if_kind([](HeartbeatGroup auto& group) { group.note_checked(0); });
   }
+  if (error == ErrorCode::CoordinatorNotAvailable) {
+    resume_deadlines(purpose.decided_for, now_ms);
+  }
   if (!purpose.decided_for.empty()) {
+    renew_session(purpose.decided_for, purpose.decided_by, now_ms);
     decision_over(purpose.decided_for, error == ErrorCode::None, now_ms, out);
   }
   hand_back_store(purpose, error, now_ms, out);
@@ -286,6 +291,7 @@ void GroupShard::timed_out(GroupPurpose& purpose, ErrorCode error, TimeMs now_ms
   purpose.store.reset();
   if (const auto waiting = deciding_.find(purpose.decided_for); waiting != deciding_.end()) {
     overdue_.insert(purpose.decided_for);
+    renew_session(purpose.decided_for, std::exchange(purpose.decided_by, {}), now_ms);
     refuse(std::exchange(waiting->second, {}), error, out);
   }
 }

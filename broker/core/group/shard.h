@@ -68,6 +68,7 @@ struct GroupPurpose {
   uint64_t parked_id = 0;                  // in GroupLedger::parked
   ClientKey from = {};                     // who makes the group, if that is new
   std::string decided_for = {};            // a group whose other requests wait for this decision
+  std::string decided_by = {};             // the member whose request waits for this decision
   bool downgrades = false;                 // it becomes a classic group
   bool rebalances = false;                 // whose members join again
   std::optional<StreamsMemory> streams_memory = {};
@@ -225,12 +226,18 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   void postpone(const std::string& group_id, PostponedRequest request, GroupOutput& out);
   void decide_for(const std::string& group_id, Decision decision, GroupOutput& out);
   void decision_over(const std::string& group_id, bool stored, TimeMs now_ms, GroupOutput& out);
+  // A request counts as a sign of life when it arrives, even if it has to wait or is refused.
+  void renew_session(std::string_view group_id, const std::string& member_id, int64_t now_ms);
+  void resume_deadlines(std::string_view group_id, int64_t now_ms);
   template <class Response>
-  void postpone_heartbeat(auto handle, const auto& request, const Joiner& joiner,
+  void postpone_heartbeat(auto handle, const auto& request, const Joiner& joiner, TimeMs now_ms,
                           GroupOutput& out) {
     const auto run = [=, this](TimeMs later_ms, GroupOutput& output) {
       (this->*handle)(request, joiner, later_ms, output);
     };
+    if constexpr (requires { request.member_id; }) {
+      renew_session(request.group_id, request.member_id, now_ms);
+    }
     postpone(request.group_id, {{joiner.reply_to, Response()}, run}, out);
   }
   struct Admission {

@@ -43,6 +43,7 @@ bool GroupShard::join_consumer_group(const JoinGroupRequest& request, const Join
                                      TimeMs now_ms, GroupOutput& out) {
   const std::string& id = request.group_id;
   if (is_deciding(id)) {
+    renew_session(id, request.member_id, now_ms);
     postpone(id,
              {{joiner.reply_to, join_error(request.member_id, ErrorCode::None)},
               [this, request, joiner](TimeMs later_ms, GroupOutput& output) {
@@ -95,7 +96,8 @@ bool GroupShard::join_consumer_group(const JoinGroupRequest& request, const Join
   group->note_checked(around.topics_version);
   group->deadlines().heard_from(named.member_id, request.session_timeout_ms, now_ms);
   group->deadlines().expect_action(named.member_id, request.rebalance_timeout_ms, true, now_ms);
-  Decision decision{.records = std::move(decided->records)};
+  Decision decision{.records = std::move(decided->records),
+                    .purpose = {.decided_by = named.member_id}};
   downgrade_if_last(*group, group->static_member(request.group_instance_id), around, decision);
   decision.reply = GroupReply{joiner.reply_to, std::move(decided->response)};
   decide_for(id, std::move(decision), out);
@@ -106,6 +108,7 @@ bool GroupShard::sync_consumer_group(const SyncGroupRequest& request, const Repl
                                      TimeMs now_ms, GroupOutput& out) {
   const std::string& id = request.group_id;
   if (is_deciding(id)) {
+    renew_session(id, request.member_id, now_ms);
     postpone(id,
              {{reply_to, SyncGroupResponse()},
               [this, request, reply_to](TimeMs later_ms, GroupOutput& output) {

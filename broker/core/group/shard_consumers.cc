@@ -40,7 +40,7 @@ void GroupShard::consumer_heartbeat(const ConsumerGroupHeartbeatRequest& request
   const std::string& id = request.group_id;
   if (is_deciding(id)) {
     return postpone_heartbeat<ConsumerGroupHeartbeatResponse>(&GroupShard::consumer_heartbeat,
-                                                              request, joiner, out);
+                                                              request, joiner, now_ms, out);
   }
   const auto refuse = [&](const Error& error) {
     out.reply(GroupReply{joiner.reply_to, response_with<ConsumerGroupHeartbeatResponse>(error)});
@@ -91,6 +91,7 @@ void GroupShard::consumer_heartbeat(const ConsumerGroupHeartbeatRequest& request
   }
   std::ranges::move(decided->records, std::back_inserter(decision.records));
   decision.purpose.from = joiner.client();
+  decision.purpose.decided_by = request.member_epoch >= joining_epoch ? request.member_id : "";
   decision.reply = GroupReply{joiner.reply_to, std::move(decided->response)};
   decide_for(id, std::move(decision), out);
 }

@@ -52,7 +52,9 @@ void refuse(std::deque<PostponedRequest> waiting, ErrorCode error, GroupOutput& 
 void GroupShard::decision_over(const std::string& group_id, bool stored, TimeMs now_ms,
                                GroupOutput& out) {
   std::deque<PostponedRequest> waiting = std::move(deciding_.extract(group_id).mapped());
-  overdue_.erase(group_id);
+  if (overdue_.erase(group_id) > 0) {
+    resume_deadlines(group_id, now_ms);
+  }
   if (!stored) {  // the next decision would fail like this one: clients ask again later
     refuse(std::exchange(waiting, {}), ErrorCode::CoordinatorNotAvailable, out);
   }
@@ -72,6 +74,28 @@ void GroupShard::decision_over(const std::string& group_id, bool stored, TimeMs 
 }
 
 // ---- members
+
+void GroupShard::renew_session(std::string_view group_id, const std::string& member_id,
+                               int64_t now_ms) {
+  Entry* known = entry(group_id);
+  if (known == nullptr) {
+    return;
+  }
+  if (Group* classic = known->group.classic()) {
+    classic->renew_session(member_id, now_ms);
+  }
+  known->group.if_kind([&](HeartbeatGroup auto& group) {
+    if (group.members().contains(member_id)) {
+      begin_session(group, member_id, now_ms);
+    }
+  });
+}
+
+void GroupShard::resume_deadlines(std::string_view group_id, int64_t now_ms) {
+  if (Entry* known = entry(group_id)) {
+    known->group.if_kind([&](HeartbeatGroup auto& group) { group.deadlines().resume(now_ms); });
+  }
+}
 
 Error GroupShard::not_found(std::string_view group_id, std::string_view type_name) const {
   return {ErrorCode::GroupIdNotFound,

@@ -122,6 +122,7 @@ ErrorCode GroupShard::heartbeat(const HeartbeatRequest& request, int64_t now_ms)
     return ErrorCode::UnknownMemberId;
   }
   if (is_deciding(request.group_id)) {
+    renew_session(request.group_id, request.member_id, now_ms);
     return ErrorCode::None;  // the next one will tell
   }
   // A heartbeat only moves a deadline away: wakes_ stays right, just too early.

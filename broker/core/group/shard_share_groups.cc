@@ -55,7 +55,7 @@ void GroupShard::share_heartbeat(const ShareGroupHeartbeatRequest& request, cons
   using Answer = ShareGroupHeartbeatResponse;
   const std::string& id = request.group_id;
   if (is_deciding(id)) {
-    return postpone_heartbeat<Answer>(&GroupShard::share_heartbeat, request, joiner, out);
+    return postpone_heartbeat<Answer>(&GroupShard::share_heartbeat, request, joiner, now_ms, out);
   }
   ShareGroup fresh(id, settings_.share, now_ms);
   ShareGroup& group = group_as<ShareGroup>(id) != nullptr ? *group_as<ShareGroup>(id) : fresh;
@@ -85,7 +85,9 @@ void GroupShard::share_heartbeat(const ShareGroupHeartbeatRequest& request, cons
   decide_for(id,
              {.records = std::move(decided->records),
               .reply = GroupReply{joiner.reply_to, std::move(decided->response)},
-              .purpose = {.from = joiner.client(), .share_change = std::move(decided->change)}},
+              .purpose = {.from = joiner.client(),
+                          .decided_by = request.member_id,
+                          .share_change = std::move(decided->change)}},
              out);
 }
 
@@ -121,7 +123,7 @@ void GroupShard::alter_share_offsets(const AlterShareGroupOffsetsRequest& reques
   using Answer = AlterShareGroupOffsetsResponse;
   const std::string& id = request.group_id;
   if (must_wait_for_share_group(id)) {
-    return postpone_heartbeat<Answer>(&GroupShard::alter_share_offsets, request, asker, out);
+    return postpone_heartbeat<Answer>(&GroupShard::alter_share_offsets, request, asker, now_ms, out);
   }
   const ShareGroup fresh(id, settings_.share, now_ms);
   const auto group = find(id) != nullptr ? idle_share_group(id) : Result<const ShareGroup*>(&fresh);
@@ -152,10 +154,10 @@ void GroupShard::alter_share_offsets(const AlterShareGroupOffsetsRequest& reques
 }
 
 void GroupShard::delete_share_offsets(const DeleteShareGroupOffsetsRequest& request,
-                                      const Joiner& asker, TimeMs /*now_ms*/, GroupOutput& out) {
+                                      const Joiner& asker, TimeMs now_ms, GroupOutput& out) {
   using Answer = DeleteShareGroupOffsetsResponse;
   if (must_wait_for_share_group(request.group_id)) {
-    return postpone_heartbeat<Answer>(&GroupShard::delete_share_offsets, request, asker, out);
+    return postpone_heartbeat<Answer>(&GroupShard::delete_share_offsets, request, asker, now_ms, out);
   }
   const auto group = idle_share_group(request.group_id);
   if (!group) {

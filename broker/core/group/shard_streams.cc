@@ -29,7 +29,7 @@ void GroupShard::streams_heartbeat(const StreamsGroupHeartbeatRequest& request,
   const std::string& id = request.group_id;
   if (is_deciding(id)) {
     return postpone_heartbeat<StreamsGroupHeartbeatResponse>(&GroupShard::streams_heartbeat,
-                                                             request, joiner, out);
+                                                             request, joiner, now_ms, out);
   }
   auto decided = decide_streams(request, joiner, now_ms);
   if (decided && decided->added_bytes > decided->freed_bytes &&
@@ -53,6 +53,7 @@ void GroupShard::streams_heartbeat(const StreamsGroupHeartbeatRequest& request,
   Decision decision{.records = std::move(decided->records),
                     .reply = GroupReply{joiner.reply_to, std::move(decided->response)}};
   decision.purpose.from = joiner.client();
+  decision.purpose.decided_by = request.member_id;
   decision.purpose.streams_memory = std::move(decided->memory);
   decide_for(id, std::move(decision), out);
 }

@@ -81,6 +81,12 @@ void Group::restart_sessions(int64_t now_ms) {
   }
 }
 
+void Group::renew_session(std::string_view member_id, int64_t now_ms) {
+  if (Member* member = members_.find(member_id)) {
+    set_session_deadline(*member, now_ms, member->session_timeout_ms);
+  }
+}
+
 void Group::become(GroupState state, TimeMs now_ms) {
   CHECK(may_become[index_of(state_)][index_of(state)], "group {}: {} -> {}", id_, name(state_),
         name(state));

@@ -140,6 +140,7 @@ class Group {
   static Group restored(std::string id, const GroupMetadataValue& value,
                         const GroupSettings& settings, TimeMs now_ms);
   void restart_sessions(int64_t now_ms);
+  void renew_session(std::string_view member_id, int64_t now_ms);
 
   // Requests. An immediate answer is returned; later answers go through effects.
   void join(const JoinGroupRequest& request, const Joiner& joiner, TimeMs now_ms,

@@ -95,7 +95,7 @@ GroupTranscript::GroupTranscript() : random_(std::make_unique<SeededRandom>(1)) 
   settings.image = [this]() -> const MetadataImage& { return image_; };
 }
 
-void GroupTranscript::start() {
+void GroupTranscript::start(int64_t loading_ms) {
   coordinator_ = std::make_unique<GroupCoordinator>(settings, *random_);
   coordinator_->set_partition_count(partitions);
   GroupOutput none;
@@ -103,6 +103,7 @@ void GroupTranscript::start() {
   if (const auto loaded = loader.load(log_); !loaded) {
     say("load failed: " + loaded.error().message);
   }
+  now_ms_ = now_ms_ + loading_ms;
   coordinator_->finish_loading(0, now_ms_);
 }
 
@@ -177,12 +178,19 @@ void GroupTranscript::run_request(const Command& command) {
     holding_ = true;
   } else if (command.verb == "release" || command.verb == "fail") {
     holding_ = false;
+    const ErrorCode error =
+        command.words.empty() ? ErrorCode::NotLeaderOrFollower : ErrorCode::NotEnoughReplicas;
     for (const GroupAppend& append : std::exchange(held_, {})) {
-      finish(append, command.verb == "fail" ? ErrorCode::NotLeaderOrFollower : ErrorCode::None);
+      finish(append, command.verb == "fail" ? error : ErrorCode::None);
     }
+  } else if (command.verb == "time-out") {
+    for (const GroupAppend& append : held_) {
+      coordinator_->timed_out(0, append.token, now_ms_, output);
+    }
+    drive(std::move(output));
   } else if (command.verb == "restart") {
     held_.clear();
-    start();
+    start(command.number("takes", 0));
   } else if (command.verb == "unload") {
     coordinator_->unload(0, output);
     drive(std::move(output));

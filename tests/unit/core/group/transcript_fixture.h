@@ -72,7 +72,7 @@ class GroupTranscript {
     std::string instance_id = {};
   };
 
-  void start();
+  void start(int64_t loading_ms = 0);
   void run(Command command);
   void run_request(const Command& command);
   void change_settings(const Command& command);
