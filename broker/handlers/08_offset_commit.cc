@@ -65,8 +65,8 @@ void refuse_unknown(const MetadataImage& image, const Access& access, const Repl
                     by_id ? ErrorCode::UnknownTopicId : ErrorCode::UnknownTopicOrPartition);
       continue;
     }
-    OffsetCommitRequestTopic there{found->name, topic.topic_id, {}};
-    OffsetCommitRequestTopic missing{found->name, topic.topic_id, {}};
+    OffsetCommitRequestTopic there{found->name, found->id, {}};
+    OffsetCommitRequestTopic missing{found->name, found->id, {}};
     for (auto& partition : topic.partitions) {
       OffsetCommitRequestTopic& side =
           found->partition(partition.partition_index) != nullptr ? there : missing;

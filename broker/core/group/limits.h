@@ -67,6 +67,9 @@ inline constexpr size_t name_bytes_max = INT16_MAX - 64;
 // offset, so the default of message.max.bytes allows fewer than half as many.
 inline constexpr size_t offsets_per_commit_max = 50'000;
 
+// The pause before the coordinator tries again to remove a member, or a deleted topic's offsets.
+inline constexpr int32_t removal_retry_ms = 1'000;
+
 // A new member waits at most this long for its first generation: it cannot heartbeat yet, and a
 // client that gave up must not hold the rebalance. Apache Kafka's constant.
 inline constexpr int32_t new_member_join_timeout_ms = 5 * 60 * 1000;

@@ -1,7 +1,7 @@
 // OffsetStore: the committed offsets of the groups in one partition of __consumer_offsets.
 //
 // A plain map that only applied records change; it decides nothing. An entry is the value of its
-// record: offset, leader epoch, metadata, commit time, the topic's id if the client knew it.
+// record: offset, leader epoch, metadata, commit time, the topic's id.
 #pragma once
 
 #include <cstdint>
@@ -39,11 +39,5 @@ class OffsetStore {
   Groups groups_;
   size_t size_ = 0;
 };
-
-// Whether an offset that was stored with one topic id is valid for another. Different ids match
-// only if one is unknown (zero): otherwise the topic was deleted and created again.
-inline bool topic_ids_agree(const Uuid& stored, const Uuid& asked) {
-  return stored.is_zero() || asked.is_zero() || stored == asked;
-}
 
 }  // namespace kafka

@@ -89,14 +89,12 @@ std::vector<OffsetCommitKey> PendingOffsets::of(std::string_view group) const {
   return keys;
 }
 
-std::vector<OffsetCommitKey> PendingOffsets::of_topic(std::string_view topic) const {
-  std::vector<OffsetCommitKey> keys;
-  for (const auto& [key, pending] : offsets_) {
-    if (key.topic == topic) {
-      keys.push_back(key);
+void PendingOffsets::for_each(const Visit& visit) const {
+  for (const auto& [key, of_key] : offsets_) {
+    for (const Pending& pending : of_key) {
+      visit(key, pending.value);
     }
   }
-  return keys;
 }
 
 int64_t PendingOffsets::bytes_of(std::string_view group) const {

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <string_view>
@@ -39,7 +40,8 @@ class PendingOffsets {
 
   bool contains(std::string_view group, std::string_view topic, int32_t partition) const;
   std::vector<OffsetCommitKey> of(std::string_view group) const;
-  std::vector<OffsetCommitKey> of_topic(std::string_view topic) const;
+  using Visit = std::function<void(const OffsetCommitKey&, const CommittedOffset&)>;
+  void for_each(const Visit& visit) const;
   int64_t bytes_of(std::string_view group) const;
 
  private:

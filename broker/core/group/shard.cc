@@ -154,6 +154,7 @@ void GroupShard::activate(int64_t now_ms) {
     });
     queue_wake(entry);
   }
+  next_deletion_check_ms_ = groups_.empty() ? no_deadline : now_ms;
   next_expiry_check_ms_ = add_sat(now_ms, settings_.offsets_retention_check_interval_ms);
 }
 
@@ -252,6 +253,9 @@ void GroupShard::stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now
         count(*spared);
       }
     }
+    if (purpose.follows_deletion) {
+      next_deletion_check_ms_ = now_ms + removal_retry_ms;
+    }
   }
   finish_parked(purpose, error, out);
   if (Entry* classic = purpose.rebalances ? entry(purpose.decided_for) : nullptr;
@@ -328,8 +332,8 @@ void GroupShard::finish_parked(const GroupPurpose& purpose, ErrorCode error, Gro
 // ---- time
 
 int64_t GroupShard::next_deadline_ms() const {
-  return wakes_.empty() ? next_expiry_check_ms_
-                        : std::min(next_expiry_check_ms_, wakes_.begin()->first);
+  return std::min({next_expiry_check_ms_, next_deletion_check_ms_,
+                   wakes_.empty() ? no_deadline : wakes_.begin()->first});
 }
 
 void GroupShard::advance(TimeMs now_ms, GroupOutput& out) {
@@ -348,6 +352,10 @@ void GroupShard::advance(TimeMs now_ms, GroupOutput& out) {
     GroupEffects effects;
     due.group.classic()->expire(now_ms, effects);
     settle(due, std::move(effects), std::nullopt, out);
+  }
+  if (next_deletion_check_ms_ <= now_ms) {
+    next_deletion_check_ms_ = no_deadline;
+    topics_deleted({}, out);
   }
   if (next_expiry_check_ms_ <= now_ms) {
     expire_offsets(now_ms, out);

@@ -69,6 +69,7 @@ struct GroupPurpose {
   ClientKey from = {};                     // who makes the group, if that is new
   std::string decided_for = {};            // a group whose other requests wait for this decision
   std::string decided_by = {};             // the member whose request waits for this decision
+  bool follows_deletion = false;           // it removes the offsets of deleted topics
   bool downgrades = false;                 // it becomes a classic group
   bool rebalances = false;                 // whose members join again
   std::optional<StreamsMemory> streams_memory = {};
@@ -289,6 +290,8 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
                        TimeMs now_ms);
   ErrorCode may_commit_partitions(const CommitsByEpoch auto& group,
                                   const OffsetCommitRequest& request) const;
+  bool is_of_deleted_topic(const Uuid& topic_id) const;
+  void for_each_offset(auto&& visit) const;
   bool is_committing(std::string_view group_id) const;
   bool in_flight(std::string_view group, std::string_view topic, int32_t partition) const;
   std::vector<GroupRecord> tombstones_of(const std::string& group_id) const;
@@ -302,6 +305,7 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   PendingOffsets pending_offsets_;
   std::set<std::pair<int64_t, std::string>> wakes_;  // not later than the groups' deadlines
   int64_t next_expiry_check_ms_ = no_deadline;
+  int64_t next_deletion_check_ms_ = no_deadline;  // for offsets of deleted topics
 };
 
 // What a request adds to what its group keeps, at most.

@@ -13,12 +13,6 @@
 
 namespace kafka {
 
-namespace {
-
-constexpr int32_t removal_retry_ms = 1'000;
-
-}  // namespace
-
 // ---- one decision at a time
 
 void GroupShard::postpone(const std::string& group_id, PostponedRequest request, GroupOutput& out) {

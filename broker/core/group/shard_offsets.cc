@@ -1,7 +1,7 @@
 // Offsets: committed, fetched, deleted, and expired when nobody has needed them for long.
 #include <algorithm>
 #include <string_view>
-#include <unordered_map>
+#include <tuple>
 #include <utility>
 
 #include "broker/base/java_text.h"
@@ -74,8 +74,9 @@ void GroupShard::commit_offsets(const OffsetCommitRequest& request, OffsetCommit
   for (const auto& topic : request.topics) {
     auto& answered = topics[topic.name];
     answered.topic_id = topic.topic_id;
+    const bool is_deleted = is_of_deleted_topic(topic.topic_id);  // while the request was waiting
     for (const auto& partition : topic.partitions) {
-      ErrorCode result = error;
+      ErrorCode result = is_deleted ? ErrorCode::UnknownTopicOrPartition : error;
       if (result == ErrorCode::None &&
           utf16_length(partition.committed_metadata.value_or("")) >
               static_cast<size_t>(std::max(settings_.offset_metadata_max_bytes, 0))) {
@@ -189,7 +190,12 @@ OffsetFetchResponse::OffsetFetchResponseGroup GroupShard::fetch_offsets(
       auto& answered = response.topics.emplace_back();
       answered.name = name;
       for (const auto& [partition, offset] : partitions) {
-        answered.partitions.push_back(answer(name, partition, &offset));
+        if (!is_of_deleted_topic(offset.topic_id)) {
+          answered.partitions.push_back(answer(name, partition, &offset));
+        }
+      }
+      if (answered.partitions.empty()) {
+        response.topics.pop_back();
       }
     }
     return response;
@@ -201,7 +207,8 @@ OffsetFetchResponse::OffsetFetchResponseGroup GroupShard::fetch_offsets(
     for (const int32_t partition : topic.partition_indexes) {
       const CommittedOffset* offset =
           known ? offsets_.find(request.group_id, topic.name, partition) : nullptr;
-      if (offset != nullptr && !topic_ids_agree(offset->topic_id, topic.topic_id)) {
+      // The tombstones of a deleted topic may not be stored yet.
+      if (offset != nullptr && is_of_deleted_topic(offset->topic_id)) {
         offset = nullptr;
       }
       answered.partitions.push_back(answer(topic.name, partition, offset));
@@ -265,35 +272,66 @@ GroupShard::Decision GroupShard::delete_offsets(const OffsetDeleteRequest& reque
   return decision;
 }
 
-// A topic's offsets go with it, unless they are known to be of another topic of that name.
-void GroupShard::topics_deleted(const std::vector<DeletedTopicId>& topics, GroupOutput& out) {
-  std::unordered_map<std::string_view, std::vector<Uuid>> deleted;
-  for (const DeletedTopicId& topic : topics) {
-    deleted[topic.name].push_back(topic.id);
-  }
-  std::vector<GroupRecord> tombstones;
-  for (const auto& [group, by_topic] : offsets_.all()) {
-    for (const auto& [name, partitions] : by_topic) {
-      const auto ids = deleted.find(name);
-      if (ids == deleted.end()) {
-        continue;
-      }
-      for (const auto& [partition, offset] : partitions) {
-        if (offset.topic_id.is_zero() || std::ranges::count(ids->second, offset.topic_id) > 0) {
-          tombstones.push_back(offset_tombstone(group, name, partition));
-        }
-      }
-    }
-  }
-  for (const DeletedTopicId& topic : topics) {
-    for (OffsetCommitKey& key : pending_offsets_.of_topic(topic.name)) {
-      if (offsets_.find(key.group, key.topic, key.partition) == nullptr) {
-        tombstones.push_back(offset_tombstone(std::move(key.group), key.topic, key.partition));
-      }
-    }
-  }
-  append_tombstones(std::move(tombstones), {}, out);
+// ---- offsets of deleted topics
+
+bool GroupShard::is_of_deleted_topic(const Uuid& topic_id) const {
+  return !topic_id.is_zero() && settings_.image().topic(topic_id) == nullptr;
 }
+
+// Visits the stored offsets, those of open transactions, and those on their way to the log.
+void GroupShard::for_each_offset(auto&& visit) const {
+  for (const auto& [group, by_topic] : offsets_.all()) {
+    for (const auto& [topic, partitions] : by_topic) {
+      for (const auto& [partition, offset] : partitions) {
+        visit(group, topic, partition, offset);
+      }
+    }
+  }
+  pending_offsets_.for_each([&](const OffsetCommitKey& key, const CommittedOffset& offset) {
+    visit(key.group, key.topic, key.partition, offset);
+  });
+  for (const auto& [token, decision] : under_way()) {
+    for (const GroupRecord& record : *decision.records) {
+      if (const auto* offset = std::get_if<OffsetRecord>(&record); offset && offset->value) {
+        visit(offset->key.group, offset->key.topic, offset->key.partition, *offset->value);
+      }
+    }
+  }
+}
+
+// The metadata tells which topic ids are gone, so this also finds what a loading shard has missed.
+// Only an offset without a topic id needs `topics`.
+void GroupShard::topics_deleted(const std::vector<DeletedTopicId>& topics, GroupOutput& out) {
+  std::set<std::string_view> names;
+  for (const DeletedTopicId& topic : topics) {
+    names.insert(topic.name);
+  }
+  const auto is_stale = [&](std::string_view topic, const CommittedOffset& offset) {
+    return offset.topic_id.is_zero() ? names.contains(topic) : is_of_deleted_topic(offset.topic_id);
+  };
+  std::set<std::tuple<std::string_view, std::string_view, int32_t>> keys;
+  for_each_offset([&](const auto& group, const auto& topic, int32_t index, const auto& offset) {
+    if (is_stale(topic, offset)) {
+      keys.emplace(group, topic, index);
+    }
+  });
+  if (keys.empty()) {
+    return;
+  }
+  // A tombstone would also remove a commit for a new topic of the same name.
+  for_each_offset([&](const auto& group, const auto& topic, int32_t index, const auto& offset) {
+    if (!is_stale(topic, offset)) {
+      keys.erase({group, topic, index});
+    }
+  });
+  Decision decision{.purpose = {.follows_deletion = true}, .is_divisible = true};
+  for (const auto& [group, topic, index] : keys) {
+    decision.records.push_back(offset_tombstone(std::string(group), std::string(topic), index));
+  }
+  append(std::move(decision), out);
+}
+
+// ---- expiry
 
 // Every offsets.retention.check.interval.ms. A group that is empty of members and offsets goes too.
 void GroupShard::expire_offsets(TimeMs now_ms, GroupOutput& out) {

@@ -39,7 +39,8 @@ PartitionSet without_epochs(const OwnedPartitions& owned) {
 // ---- requests
 
 void GroupTranscript::make_topic(const Command& command) {
-  grow_topic(image_, command.words.at(0), command.number("partitions", 1));
+  grow_topic(image_, command.words.at(0), command.number("partitions", 1),
+             static_cast<uint64_t>(command.number("life", 0)));
   coordinator_->topics_changed();
 }
 

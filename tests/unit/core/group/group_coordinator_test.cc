@@ -191,27 +191,6 @@ TEST_F(GroupDoor, ErrorsOfALogBecomeErrorsOfACoordinator) {
   EXPECT_EQ(commit_with(ErrorCode::None), ErrorCode::None);
 }
 
-TEST_F(GroupDoor, OffsetsOfAnotherLifeOfATopicAreNotFetched) {
-  OffsetCommitRequest commit;
-  commit.group_id = "g";
-  commit.topics = {{"t", Uuid{1, 1}, {{0, 42}}}};
-  settle(coordinator.commit_offsets(commit, {}, {in_version(10)}, TimeMs{}));
-  const auto fetched = [&](Uuid topic_id) {
-    OffsetFetchRequest::OffsetFetchRequestGroup request;
-    request.group_id = "g";
-    request.topics = {{"t", topic_id, {0}}};
-    return coordinator.fetch_offsets(request, false).topics[0].partitions[0].committed_offset;
-  };
-  EXPECT_EQ(fetched(Uuid{1, 1}), 42);
-  EXPECT_EQ(fetched(Uuid{}), 42);
-  EXPECT_EQ(fetched(Uuid{2, 2}), -1);
-  GroupOutput output;
-  coordinator.topics_deleted({{"t", Uuid{2, 2}}}, output);  // it was another one
-  EXPECT_TRUE(output.appends.empty());
-  coordinator.topics_deleted({{"t", Uuid{1, 1}}}, output);
-  EXPECT_EQ(output.appends.size(), 1U);
-}
-
 TEST_F(GroupDoor, LongNamesAreRefused) {
   JoinGroupRequest request = join_request(std::string(name_bytes_max + 1, 'g'));
   EXPECT_EQ(error_of(join(request)), ErrorCode::InvalidGroupId);

@@ -22,9 +22,10 @@ inline StreamsGroupHeartbeatRequest::Topology word_count() {
 }
 
 // Makes a topic, or more partitions.
-inline void grow_topic(MetadataImage& image, const std::string& name, int64_t count) {
+inline void grow_topic(MetadataImage& image, const std::string& name, int64_t count,
+                       uint64_t life = 0) {
   const TopicImage* known = image.topic(name);
-  const Uuid id = known != nullptr ? known->id : Uuid{0, image.topics().size() + 1};
+  const Uuid id = known != nullptr ? known->id : Uuid{life, image.topics().size() + 1};
   if (known == nullptr) {
     CHECK(image.apply(TopicRecord{name, id}).has_value(), "the topic {} cannot be made", name);
   }

@@ -170,7 +170,13 @@ void GroupTranscript::run_request(const Command& command) {
   if (command.verb == "delete-group") {
     drive(coordinator_->delete_groups(command.words, {}, ask("admin", 2), now_ms_));
   } else if (command.verb == "topic-deleted") {
-    coordinator_->topics_deleted({{command.words.at(0), {}}}, output);
+    if (const TopicImage* topic = image_.topic(command.words.at(0))) {
+      CHECK(image_.apply(RemoveTopicRecord{topic->id}).has_value(), "the topic stays");
+      coordinator_->topics_changed();
+    }
+    if (command.words.size() == 1) {
+      coordinator_->topics_deleted({{command.words.at(0), {}}}, output);
+    }
     drive(std::move(output));
   } else if (command.verb == "wall-clock") {
     now_ms_.wall += std::stoll(command.words.at(0));
@@ -379,6 +385,10 @@ void GroupTranscript::commit(const Command& command) {
       asked.committed_offset = std::stoll(value);
       asked.committed_metadata = command.option("meta", "");
     }
+  }
+  for (auto& topic : request.topics) {
+    const TopicImage* known = image_.topic(topic.name);
+    topic.topic_id = known != nullptr ? known->id : Uuid();
   }
   const auto producer_id = command.number("producer", -1);
   const bool in_transaction = producer_id != -1;

@@ -17,7 +17,7 @@
 //   fetch         t-0 ... | all   [stable]
 //   delete-offsets t-0 ...         delete-group g ...         describe [g]      list [states=...]
 //   causes [g]    why a classic group rebalanced the last time
-//   topic-deleted t
+//   topic-deleted t [unseen]       unseen: while no coordinator is active
 //
 // Members of streams groups: streams_transcript_fixture.cc. Share groups: share_transcript_fixture.cc.
 //
@@ -27,7 +27,7 @@
 //   beat A        [epoch=current topics= pattern= owns=told|t-0,t-1|- all]   all: says everything anew
 //   quit A        [back]         leaves; a static member that will be back says so
 //   consumers [g]                describes the group
-//   topic t partitions=4         makes a topic, or more partitions
+//   topic t partitions=4         makes a topic, or more partitions; life=1 gives it another id
 //
 //   hold | release | fail ERROR    appends wait; all that wait are durable; all that wait failed
 //   restart                        a new coordinator reads the log
