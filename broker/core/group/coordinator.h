@@ -41,7 +41,7 @@ class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
   GroupOutput join(JoinGroupRequest request, const GroupClient& client, const ReplyTo& reply_to,
                    TimeMs now_ms);
   GroupOutput sync(const SyncGroupRequest& request, const ReplyTo& reply_to, TimeMs now_ms);
-  ErrorCode heartbeat(const HeartbeatRequest& request, int64_t now_ms);
+  ErrorCode heartbeat(const HeartbeatRequest& request, TimeMs now_ms);
   GroupOutput leave(LeaveGroupRequest request, const ReplyTo& reply_to, TimeMs now_ms);
   // A member of a streams group (KIP-1071) joins, is alive or leaves (shard_streams.cc).
   GroupOutput streams_heartbeat(const StreamsGroupHeartbeatRequest& request,

@@ -104,7 +104,7 @@ GroupOutput GroupCoordinator::sync(const SyncGroupRequest& request, const ReplyT
   return out;
 }
 
-ErrorCode GroupCoordinator::heartbeat(const HeartbeatRequest& request, int64_t now_ms) {
+ErrorCode GroupCoordinator::heartbeat(const HeartbeatRequest& request, TimeMs now_ms) {
   const auto shard = shard_for_members(request.group_id);
   if (!shard) {
     // While the group is being read nobody knows better: the member may go on.

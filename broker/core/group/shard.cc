@@ -144,7 +144,7 @@ void GroupShard::forget_group(const std::string& group_id, TimeMs now_ms) {
 void GroupShard::activate(int64_t now_ms) {
   for (auto& [id, entry] : groups_) {
     if (Group* classic = entry.group.classic()) {
-      classic->restart_sessions(now_ms);
+      classic->restart_deadlines(now_ms);
     }
     entry.group.if_kind([&](HeartbeatGroup auto& group) {
       for (const auto& [member_id, member] : group.members()) {
@@ -258,12 +258,6 @@ void GroupShard::stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now
     }
   }
   finish_parked(purpose, error, out);
-  if (Entry* classic = purpose.rebalances ? entry(purpose.decided_for) : nullptr;
-      classic != nullptr && classic->group.classic() != nullptr) {
-    GroupEffects effects;
-    classic->group.classic()->rebalance(GroupCause::What::Downgraded, now_ms, effects);
-    settle(*classic, std::move(effects), std::nullopt, out);
-  }
   if (purpose.streams_memory && error == ErrorCode::None) {
     group_as<StreamsGroup>(purpose.decided_for)->remember(*purpose.streams_memory);
   }

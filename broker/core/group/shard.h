@@ -71,7 +71,6 @@ struct GroupPurpose {
   std::string decided_by = {};             // the member whose request waits for this decision
   bool follows_deletion = false;           // it removes the offsets of deleted topics
   bool downgrades = false;                 // it becomes a classic group
-  bool rebalances = false;                 // whose members join again
   std::optional<StreamsMemory> streams_memory = {};
   std::shared_ptr<ShareStateChange> share_change = {};  // to send once it is stored
 };
@@ -120,7 +119,7 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   void join(const JoinGroupRequest& request, const Joiner& joiner, TimeMs now_ms, GroupOutput& out);
   void sync(const SyncGroupRequest& request, const ReplyTo& reply_to, TimeMs now_ms,
             GroupOutput& out);
-  ErrorCode heartbeat(const HeartbeatRequest& request, int64_t now_ms);
+  ErrorCode heartbeat(const HeartbeatRequest& request, TimeMs now_ms);
   void leave(const LeaveGroupRequest& request, const ReplyTo& reply_to, TimeMs now_ms,
              GroupOutput& out);
   void rebalance_all(TimeMs now_ms, GroupOutput& out);
@@ -279,7 +278,7 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
                            GroupOutput& out);
   bool leave_consumer_group(const LeaveGroupRequest& request, const ReplyTo& reply_to,
                             TimeMs now_ms, GroupOutput& out);
-  ErrorCode heartbeat_in(ConsumerGroup& group, const HeartbeatRequest& request, int64_t now_ms);
+  ErrorCode heartbeat_in(ConsumerGroup& group, const HeartbeatRequest& request, TimeMs now_ms);
   GroupSurroundings surroundings_of(const std::string& group_id, TimeMs now_ms) const;
   void expire_offsets(TimeMs now_ms, GroupOutput& out);
   bool expired_offsets_of(const AnyGroup& group, TimeMs now_ms,

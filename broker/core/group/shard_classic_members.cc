@@ -22,19 +22,17 @@ SyncGroupResponse failed_sync(ErrorCode error) {
 // keeps its partitions, so a stable group turns classic without a rebalance.
 void downgrade_if_last(const ConsumerGroup& group, const ConsumerMember* replaced,
                        const GroupSurroundings& around, GroupShard::Decision& decision) {
-  const auto stays_classic = [&](const auto& entry) {
-    return &entry.second == replaced || entry.second.is_classic();
-  };
-  if (replaced == nullptr || replaced->is_classic() || !around.settings.may_downgrade ||
-      !std::ranges::all_of(group.members(), stays_classic)) {
+  if (replaced == nullptr || replaced->is_classic()) {
     return;
   }
   ConsumerGroup joined = group;
   joined.replay(decision.records, around.now_ms);
-  std::ranges::move(downgrade(joined, {}, around.image, around.now_ms.wall),
-                    std::back_inserter(decision.records));
-  decision.purpose.downgrades = true;
-  decision.purpose.rebalances = joined.state_name() != "Stable";
+  if (can_downgrade(joined, {}, around.settings)) {
+    const bool must_rebalance = joined.state_name() != "Stable";
+    std::ranges::move(downgrade(joined, {}, must_rebalance, around.image, around.now_ms.wall),
+                      std::back_inserter(decision.records));
+    decision.purpose.downgrades = true;
+  }
 }
 
 }  // namespace
@@ -70,6 +68,13 @@ bool GroupShard::join_consumer_group(const JoinGroupRequest& request, const Join
   if (group == nullptr) {
     return false;
   }
+  const auto refuse = [&](ErrorCode error) {
+    out.reply(GroupReply{joiner.reply_to, join_error("", error)});
+    return true;
+  };
+  if (const auto admitted = admit_classic_join(*group, request, settings_.consumer); !admitted) {
+    return refuse(admitted.error().code);
+  }
   JoinGroupRequest named = request;
   const bool is_new = request.member_id.empty();
   if (is_new) {
@@ -82,16 +87,14 @@ bool GroupShard::join_consumer_group(const JoinGroupRequest& request, const Join
   }
   if (group->member(named.member_id) == nullptr &&
       !has_room(id, joiner.client(), bytes_of(request))) {
-    out.reply(GroupReply{joiner.reply_to, join_error("", ErrorCode::CoordinatorNotAvailable)});
-    return true;
+    return refuse(ErrorCode::CoordinatorNotAvailable);
   }
   GroupSurroundings around = surroundings_of(id, now_ms);
   around.may_describe = joiner.may_use;
   auto decided =
       decide_classic_join(*group, named, is_new, joiner.client_id, joiner.client_host, around);
   if (!decided) {
-    out.reply(GroupReply{joiner.reply_to, join_error(request.member_id, decided.error().code)});
-    return true;
+    return refuse(decided.error().code);
   }
   group->note_checked(around.topics_version);
   group->deadlines().heard_from(named.member_id, request.session_timeout_ms, now_ms);
@@ -132,8 +135,14 @@ bool GroupShard::sync_consumer_group(const SyncGroupRequest& request, const Repl
 }
 
 ErrorCode GroupShard::heartbeat_in(ConsumerGroup& group, const HeartbeatRequest& request,
-                                   int64_t now_ms) {
-  const ErrorCode error = check_classic_heartbeat(group, request);
+                                   TimeMs now_ms) {
+  const bool needs_join =
+      awaits_classic_join(group) &&
+      assignment_interval_is_over(
+          group.assignment_timestamp(),
+          settings_.consumer.of_group(settings_.image(), group.id()).assignment_interval_ms,
+          now_ms.wall);
+  const ErrorCode error = check_classic_heartbeat(group, request, needs_join);
   if (error != ErrorCode::None && error != ErrorCode::RebalanceInProgress) {
     return error;
   }

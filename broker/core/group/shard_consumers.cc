@@ -70,6 +70,11 @@ void GroupShard::consumer_heartbeat(const ConsumerGroupHeartbeatRequest& request
     }
     decision.records = std::move(*upgraded);
     fresh->replay(decision.records, now_ms);
+    // A static member that returns changes no subscription, so nothing else would raise the epoch.
+    const Group& classic = *known->group.classic();
+    around.needs_new_epoch =
+        !classic.is(GroupState::Empty) &&
+        (!classic.is(GroupState::Stable) || has_unowned_partition(*fresh, around.image));
   }
   auto decided = decide_heartbeat(existing != nullptr ? *existing : *fresh, request,
                                   joiner.client_id, joiner.client_host, around);
@@ -104,8 +109,8 @@ void GroupShard::remove_from(const ConsumerGroup& group, const std::vector<std::
   const GroupSurroundings around = surroundings_of(id, now_ms);
   Decision decision{.reply = std::move(reply)};
   if (!members.empty() && can_downgrade(group, members, around.settings)) {
-    decision.records = downgrade(group, members, around.image, now_ms.wall);
-    decision.purpose.downgrades = decision.purpose.rebalances = true;
+    decision.records = downgrade(group, members, true, around.image, now_ms.wall);
+    decision.purpose.downgrades = true;
   } else if (!members.empty()) {
     decision.records = remove_members(group, members, around);
   }

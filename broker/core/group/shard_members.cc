@@ -115,7 +115,7 @@ void GroupShard::sync(const SyncGroupRequest& request, const ReplyTo& reply_to, 
   settle(*existing, std::move(effects), std::nullopt, out);
 }
 
-ErrorCode GroupShard::heartbeat(const HeartbeatRequest& request, int64_t now_ms) {
+ErrorCode GroupShard::heartbeat(const HeartbeatRequest& request, TimeMs now_ms) {
   Entry* existing = entry(request.group_id);
   if (existing == nullptr ||
       (existing->group.classic() == nullptr && existing->group.consumer() == nullptr)) {

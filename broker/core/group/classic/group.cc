@@ -70,12 +70,22 @@ Group Group::restored(std::string id, const GroupMetadataValue& value,
     member.assignment = stored.assignment;
     group.members_.add(std::move(member));
   }
-  group.restart_sessions(now_ms);
   group.learn_subscriptions();
+  GroupEffects none;  // No request is parked yet.
+  if (group.leader_.empty() && !group.members_.empty()) {
+    group.leader_ = group.members_.oldest()->id;
+    group.rebalance(GroupCause::What::Downgraded, now_ms, none);
+  } else if (std::cmp_greater(group.members_.size(), settings.max_size)) {
+    group.rebalance(GroupCause::What::Asked, now_ms, none);
+  }
+  group.restart_deadlines(now_ms);
   return group;
 }
 
-void Group::restart_sessions(int64_t now_ms) {
+void Group::restart_deadlines(int64_t now_ms) {
+  if (is(GroupState::PreparingRebalance)) {
+    set_deadline(join_deadline_ms_, now_ms, members_.max_rebalance_timeout_ms());
+  }
   for (auto& [id, member] : members_.all()) {
     set_session_deadline(member, now_ms, member.session_timeout_ms);
   }

@@ -136,10 +136,11 @@ class Group {
   static constexpr std::string_view type_name = "classic";
 
   Group(std::string id, const GroupSettings& settings, TimeMs now_ms);
-  // Restores the group from its record; each member's session timeout starts now.
+  // Restores the group from its record; each member's session timeout starts now. The group
+  // rebalances if the record names no leader, or has more members than group.max.size now allows.
   static Group restored(std::string id, const GroupMetadataValue& value,
                         const GroupSettings& settings, TimeMs now_ms);
-  void restart_sessions(int64_t now_ms);
+  void restart_deadlines(int64_t now_ms);
   void renew_session(std::string_view member_id, int64_t now_ms);
 
   // Requests. An immediate answer is returned; later answers go through effects.

@@ -87,23 +87,31 @@ bool waits_for_others(const ConsumerGroup& group, const ConsumerMember& member) 
 
 }  // namespace
 
+Result<> admit_classic_join(const ConsumerGroup& group, const JoinGroupRequest& request,
+                            const ConsumerGroupSettings& settings) {
+  if (!settings.may_upgrade && !settings.may_downgrade) {  // The group would stay mixed for good.
+    return fail(ErrorCode::InconsistentGroupProtocol);
+  }
+  if (group.is_full_for(request.member_id, request.group_instance_id)) {
+    return fail(ErrorCode::GroupMaxSizeReached);
+  }
+  return shares_a_protocol(group, request) ? Result<>()
+                                           : fail(ErrorCode::InconsistentGroupProtocol);
+}
+
 Result<JoinDecision> decide_classic_join(const ConsumerGroup& group,
                                          const JoinGroupRequest& request, bool is_new,
                                          const std::string& client_id,
                                          const std::string& client_host,
                                          const GroupSurroundings& around) {
-  const auto size = static_cast<int32_t>(group.members().size());
-  if (size >= around.settings.max_size && group.member(request.member_id) == nullptr) {
-    return fail(ErrorCode::GroupMaxSizeReached);
-  }
-  if (!shares_a_protocol(group, request)) {
-    return fail(ErrorCode::InconsistentGroupProtocol);
-  }
   const auto subscription = decode_subscription(request.protocols.front().metadata);
   if (!subscription) {
     return fail(ErrorCode::InconsistentGroupProtocol);
   }
   const ConsumerMember* holder = group.static_member(request.group_instance_id);
+  if (holder == nullptr && !is_new && request.group_instance_id) {
+    return fail(ErrorCode::UnknownMemberId);
+  }
   if (holder != nullptr && !is_new && holder->id != request.member_id) {
     return fail(ErrorCode::FencedInstanceId);
   }
@@ -140,12 +148,12 @@ Result<SyncGroupResponse> answer_classic_sync(const ConsumerGroup& group,
   if (member->epoch != request.generation_id) {
     return fail(ErrorCode::IllegalGeneration);
   }
-  const auto& protocol = member->metadata.classic_member_metadata->supported_protocols.front();
-  if (request.protocol_type.value_or("consumer") != "consumer" ||
-      request.protocol_name.value_or(protocol.name) != protocol.name) {
+  const auto& protocols = member->metadata.classic_member_metadata->supported_protocols;
+  if (request.protocol_type.value_or("consumer") != "consumer" || protocols.empty() ||
+      request.protocol_name.value_or(protocols.front().name) != protocols.front().name) {
     return fail(ErrorCode::InconsistentGroupProtocol);
   }
-  if (group.epoch() > member->epoch && member->state != MemberState::UnrevokedPartitions) {
+  if (group.assignment_epoch() > member->epoch && member->state != MemberState::UnrevokedPartitions) {
     return fail(ErrorCode::RebalanceInProgress);
   }
   SyncGroupResponse response;
@@ -164,12 +172,23 @@ Bytes classic_assignment(const ConsumerMember& member, const MetadataImage& imag
       std::ranges::copy(partitions | std::views::keys, std::back_inserter(listed.partitions));
     }
   }
-  auto bytes = encode_assignment(assignment, 0);  // later versions say the same
+  // The assignment has the version of the subscription, which its first two bytes state.
+  Reader subscription(member.metadata.classic_member_metadata->supported_protocols.front().metadata);
+  auto bytes = encode_assignment(
+      assignment, std::clamp<int16_t>(subscription.int16(), 0, ConsumerProtocolAssignment::max_version));
   CHECK(bytes.has_value(), "an assignment does not encode: {}", bytes.error().message);
   return std::move(*bytes);
 }
 
-ErrorCode check_classic_heartbeat(const ConsumerGroup& group, const HeartbeatRequest& request) {
+bool awaits_classic_join(const ConsumerGroup& group) {
+  return group.epoch() > group.assignment_epoch() &&
+         std::ranges::all_of(group.members() | std::views::values, [](const ConsumerMember& member) {
+           return member.is_classic() || member.epoch == static_leaving_epoch;
+         });
+}
+
+ErrorCode check_classic_heartbeat(const ConsumerGroup& group, const HeartbeatRequest& request,
+                                  bool needs_join) {
   const auto found = find_classic(group, request.member_id, request.group_instance_id);
   if (!found) {
     return found.error().code;
@@ -179,7 +198,8 @@ ErrorCode check_classic_heartbeat(const ConsumerGroup& group, const HeartbeatReq
     return ErrorCode::IllegalGeneration;
   }
   const bool has_news =
-      member.epoch < group.epoch() || member.state == MemberState::UnrevokedPartitions ||
+      needs_join || member.epoch < group.assignment_epoch() ||
+      member.state == MemberState::UnrevokedPartitions ||
       (member.state == MemberState::UnreleasedPartitions && !waits_for_others(group, member));
   return has_news ? ErrorCode::RebalanceInProgress : ErrorCode::None;
 }

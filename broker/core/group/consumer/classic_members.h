@@ -23,7 +23,11 @@ struct JoinDecision {
   JoinGroupResponse response;
 };
 
-// `request` names the member, also when it has just been given its id.
+// GROUP_MAX_SIZE_REACHED, INCONSISTENT_GROUP_PROTOCOL
+Result<> admit_classic_join(const ConsumerGroup& group, const JoinGroupRequest& request,
+                            const ConsumerGroupSettings& settings);
+
+// `request` was admitted, and names the member, also when it has just been given its id.
 Result<JoinDecision> decide_classic_join(const ConsumerGroup& group,
                                          const JoinGroupRequest& request, bool is_new,
                                          const std::string& client_id,
@@ -37,8 +41,13 @@ Result<SyncGroupResponse> answer_classic_sync(const ConsumerGroup& group,
 // What the member may read, in the form that classic members understand.
 Bytes classic_assignment(const ConsumerMember& member, const MetadataImage& image);
 
-// None, or why the member has to join again.
-ErrorCode check_classic_heartbeat(const ConsumerGroup& group, const HeartbeatRequest& request);
+// Whether a new assignment is due that only a JoinGroup can compute, because no member sends
+// ConsumerGroupHeartbeat.
+bool awaits_classic_join(const ConsumerGroup& group);
+
+// None, or why the member has to join again. `needs_join`: the group needs some member's JoinGroup.
+ErrorCode check_classic_heartbeat(const ConsumerGroup& group, const HeartbeatRequest& request,
+                                  bool needs_join);
 
 // The members that a LeaveGroup removes; the response says which it does not.
 std::vector<std::string> leaving_members(const ConsumerGroup& group,

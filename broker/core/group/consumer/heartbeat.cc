@@ -207,8 +207,7 @@ Result<HeartbeatDecision> decide_heartbeat(const ConsumerGroup& group,
   if (request.member_epoch < 0) {
     return decide_leave(group, request);
   }
-  const auto size = static_cast<int32_t>(group.members().size());
-  if (size >= around.settings.max_size && group.member(request.member_id) == nullptr) {
+  if (group.is_full_for(request.member_id, request.instance_id)) {
     return fail(ErrorCode::GroupMaxSizeReached,
                 fmt::format("The consumer group has reached its maximum capacity of {} members.",
                             around.settings.max_size));

@@ -109,13 +109,15 @@ Result<> MemberChange::update(MemberMetadata metadata) {
   const std::string pattern_before = member_.pattern();
   const bool names_changed =
       metadata.subscribed_topic_names != member_.metadata.subscribed_topic_names;
+  const bool vote_changed = metadata.server_assignor != member_.metadata.server_assignor;
   if (metadata != member_.metadata) {
     member_.metadata = std::move(metadata);
     records_.push_back(member_.metadata_record(group_.id()));
   }
   const bool patterns_changed = TRY(update_patterns(pattern_before));
   subscription_changed_ = names_changed || member_.pattern() != pattern_before;
-  const bool changed = subscription_changed_ || patterns_changed;
+  const bool changed = subscription_changed_ || patterns_changed || around_.needs_new_epoch ||
+                       (vote_changed && changes_assignor());
   if (!changed && !group_.must_check(around_.topics_version)) {
     return {};
   }
@@ -128,6 +130,15 @@ Result<> MemberChange::update(MemberMetadata metadata) {
     records_.emplace_back(PartitionMetadataRecord{{group_.id()}, {}});
   }
   return {};
+}
+
+bool MemberChange::changes_assignor() const {
+  std::vector<const ConsumerMember*> before;
+  for (const auto& [id, member] : group_.members()) {
+    before.push_back(&member);
+  }
+  return preferred_assignor(before, around_.settings) !=
+         preferred_assignor(everybody(), around_.settings);
 }
 
 // True if a pattern stands for other topics now. Apache Kafka matches on another thread, and a new

@@ -34,6 +34,7 @@ struct GroupSurroundings {
   TimeMs now_ms;
   std::function<bool(std::string_view topic)> may_describe =
       {};  // the member that asks; empty: all
+  bool needs_new_epoch = false;  // The group epoch grows even if no subscription changes.
 };
 
 class MemberChange {
@@ -59,6 +60,7 @@ class MemberChange {
   std::set<std::string> topics_of(const ConsumerMember& member) const;
   const PartitionSet* last_target_of(const ConsumerMember& member) const;
   AssignorInput assignor_input(const std::vector<const ConsumerMember*>& members) const;
+  bool changes_assignor() const;
   bool may_retarget() const;
 
   const ConsumerGroup& group_;

@@ -4,7 +4,6 @@
 #include <ranges>
 #include <utility>
 
-#include "broker/base/check.h"
 #include "broker/core/group/consumer/classic_members.h"
 #include "broker/core/group/consumer/topics.h"
 #include "protocol/consumer_protocol.h"
@@ -33,8 +32,10 @@ Result<OwnedPartitions> assigned_to(const Group& group, const Member& member,
   }
   for (const auto& topic : assignment->assigned_partitions) {
     const TopicImage* known = image.topic(topic.topic);
-    for (const int32_t partition : known != nullptr ? topic.partitions : std::vector<int32_t>()) {
-      owned[known->id][partition] = group.generation();
+    for (const int32_t partition : topic.partitions) {
+      if (known != nullptr && partition >= 0) {
+        owned[known->id][partition] = group.generation();
+      }
     }
   }
   return owned;
@@ -64,6 +65,21 @@ Result<ConsumerMember> upgraded(const Group& group, const Member& member,
     classic.supported_protocols.push_back({protocol.name, protocol.metadata});
   }
   return made;
+}
+
+// The classic protocol lets an assignor give one partition to several members.
+bool has_shared_partition(const std::vector<ConsumerMember>& members) {
+  PartitionSet owned;
+  for (const ConsumerMember& member : members) {
+    for (const auto& [topic, partitions] : member.assigned) {
+      for (const int32_t partition : partitions | std::views::keys) {
+        if (!owned[topic].insert(partition).second) {
+          return true;
+        }
+      }
+    }
+  }
+  return false;
 }
 
 TargetAssignmentRecord target_as_assigned(const std::string& group_id,
@@ -98,8 +114,8 @@ const ConsumerGroupMemberMetadataValue::ClassicProtocol* find_protocol(const Con
   return found == protocols_of(member).end() ? nullptr : &*found;
 }
 
-// Nobody joins without one that all have in common.
-std::string common_protocol(const std::vector<const ConsumerMember*>& members) {
+// Nobody joins without one that all have in common, so only foreign records lead to nullopt.
+std::optional<std::string> common_protocol(const std::vector<const ConsumerMember*>& members) {
   for (const auto& protocol : protocols_of(*members.front())) {
     if (std::ranges::all_of(members, [&](const ConsumerMember* member) {
           return find_protocol(*member, protocol.name) != nullptr;
@@ -107,8 +123,7 @@ std::string common_protocol(const std::vector<const ConsumerMember*>& members) {
       return protocol.name;
     }
   }
-  CHECK(false, "classic members without a common protocol");
-  return {};
+  return std::nullopt;
 }
 
 }  // namespace
@@ -132,6 +147,9 @@ Result<std::vector<GroupRecord>> upgrade(const Group& group, const ConsumerGroup
     const auto& names = members.back().metadata.subscribed_topic_names;
     topics.insert(names.begin(), names.end());
   }
+  if (has_shared_partition(members)) {
+    return must_stay(group, "its assignor gave one partition to several members.");
+  }
   std::vector<GroupRecord> records = group.tombstones();
   for (const ConsumerMember& member : members) {
     records.push_back(member.metadata_record(group.id()));
@@ -148,6 +166,18 @@ Result<std::vector<GroupRecord>> upgrade(const Group& group, const ConsumerGroup
   return records;
 }
 
+bool has_unowned_partition(const ConsumerGroup& group, const MetadataImage& image) {
+  for (const std::string& name : group.subscriptions().topics()) {
+    const TopicImage* topic = image.topic(name);
+    for (int32_t index = 0; topic != nullptr && index < std::ssize(topic->partitions); ++index) {
+      if (group.is_free(topic->id, index)) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
 bool can_downgrade(const ConsumerGroup& group, const std::vector<std::string>& leaving,
                    const ConsumerGroupSettings& settings) {
   const std::set<std::string_view> gone(leaving.begin(), leaving.end());
@@ -156,18 +186,20 @@ bool can_downgrade(const ConsumerGroup& group, const std::vector<std::string>& l
     return stays(entry) && !entry.second.is_classic();
   };
   return settings.may_downgrade && std::ranges::any_of(group.members(), stays) &&
-         std::ranges::none_of(group.members(), holds_it_back);
+         std::ranges::none_of(group.members(), holds_it_back) &&
+         common_protocol(staying(group, leaving)).has_value();
 }
 
 std::vector<GroupRecord> downgrade(const ConsumerGroup& group,
                                    const std::vector<std::string>& leaving,
-                                   const MetadataImage& image, int64_t wall_ms) {
+                                   bool must_rebalance, const MetadataImage& image,
+                                   int64_t wall_ms) {
   const auto members = staying(group, leaving);
   GroupMetadataValue value;
   value.protocol_type = "consumer";
   value.generation = group.epoch();
   value.protocol = common_protocol(members);
-  value.leader = members.front()->id;
+  value.leader = must_rebalance ? std::nullopt : std::optional(members.front()->id);
   value.current_state_timestamp = wall_ms;
   for (const ConsumerMember* member : members) {
     const auto* protocol = find_protocol(*member, *value.protocol);

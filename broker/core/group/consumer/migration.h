@@ -22,13 +22,17 @@ namespace kafka {
 // GROUP_ID_NOT_FOUND, with the reason, if the group cannot be converted.
 Result<std::vector<GroupRecord>> upgrade(const Group& group, const ConsumerGroupSettings& settings,
                                          const MetadataImage& image);
+// Whether a subscribed topic has a partition that no member owns.
+bool has_unowned_partition(const ConsumerGroup& group, const MetadataImage& image);
 
 // Whether only classic members would remain without these members.
 bool can_downgrade(const ConsumerGroup& group, const std::vector<std::string>& leaving,
                    const ConsumerGroupSettings& settings);
-// The records that convert the remaining members to a classic group.
+// The records that convert the remaining members to a classic group. If it must rebalance, its record
+// names no leader, so that a later coordinator knows that, too (Group::restored).
 std::vector<GroupRecord> downgrade(const ConsumerGroup& group,
                                    const std::vector<std::string>& leaving,
-                                   const MetadataImage& image, int64_t wall_ms);
+                                   bool must_rebalance, const MetadataImage& image,
+                                   int64_t wall_ms);
 
 }  // namespace kafka

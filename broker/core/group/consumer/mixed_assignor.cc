@@ -131,7 +131,8 @@ class MixedAssignment {
       }
       std::vector<int32_t>& owners = topics.at(id).owners;
       for (const int32_t partition : partitions) {
-        if (static_cast<size_t>(partition) < owners.size()) {
+        if (static_cast<size_t>(partition) < owners.size() &&
+            owners[static_cast<size_t>(partition)] == nobody) {
           owners[static_cast<size_t>(partition)] = index;
           sizes_[static_cast<size_t>(index)] += 1;
         }

@@ -17,51 +17,54 @@ namespace kafka {
 
 namespace {
 
-using FreePartitions = std::vector<std::pair<Uuid, int32_t>>;
+using PartitionList = std::vector<std::pair<Uuid, int32_t>>;
 
-// What no member of the group has.
-FreePartitions partitions_of_nobody(const AssignorInput& input) {
+// What each member keeps of its last target, and what is left for anybody. Stored targets may be
+// outdated or overlap, so a partition counts only if it exists, and only for its first owner.
+struct LastTargets {
+  std::vector<PartitionList> of_member;
+  PartitionList free;
+};
+
+LastTargets last_targets(const AssignorInput& input) {
   std::map<Uuid, std::vector<bool>> taken;
   for (const auto& [topic, count] : input.partition_count) {
     taken.emplace(topic, std::vector<bool>(static_cast<size_t>(count)));
   }
+  LastTargets last;
   static const PartitionSet none;
   for (const AssignorMember& member : input.members) {
+    PartitionList& own = last.of_member.emplace_back();
     for (const auto& [topic, partitions] : member.assigned ? *member.assigned : none) {
       const auto of_topic = taken.find(topic);
       for (const int32_t partition : partitions) {
-        if (of_topic != taken.end() && static_cast<size_t>(partition) < of_topic->second.size()) {
-          of_topic->second[static_cast<size_t>(partition)] = true;
+        const auto index = static_cast<size_t>(partition);
+        if (of_topic != taken.end() && index < of_topic->second.size() && !of_topic->second[index]) {
+          of_topic->second[index] = true;
+          own.emplace_back(topic, partition);
         }
       }
     }
   }
-  FreePartitions free;
   for (const auto& [topic, partitions] : taken) {
     for (size_t i = 0; i < partitions.size(); ++i) {
       if (!partitions[i]) {
-        free.emplace_back(topic, static_cast<int32_t>(i));
+        last.free.emplace_back(topic, static_cast<int32_t>(i));
       }
     }
   }
-  return free;
+  return last;
 }
 
 // Returns how many more the member may have. What it has beyond its share becomes free.
-size_t keep_share(const AssignorInput& input, const PartitionSet& assigned, size_t share,
-                  PartitionSet& kept, FreePartitions& free) {
-  for (const auto& [topic, partitions] : assigned) {
-    const auto count = input.partition_count.find(topic);
-    for (const int32_t partition : partitions) {
-      if (count == input.partition_count.end() || partition >= count->second) {
-        continue;  // nobody subscribes to the topic any more, or it was made anew
-      }
-      if (share > 0) {
-        share -= 1;
-        kept[topic].insert(partition);
-      } else {
-        free.emplace_back(topic, partition);
-      }
+size_t keep_share(const PartitionList& own, size_t share, PartitionSet& kept,
+                  PartitionList& free) {
+  for (const auto& [topic, partition] : own) {
+    if (share > 0) {
+      share -= 1;
+      kept[topic].insert(partition);
+    } else {
+      free.emplace_back(topic, partition);
     }
   }
   return share;
@@ -73,15 +76,14 @@ TargetAssignments assign_equal_shares(const AssignorInput& input) {
     total += static_cast<size_t>(count);
   }
   const size_t members = input.members.size();
-  FreePartitions free = partitions_of_nobody(input);
+  auto [of_member, free] = last_targets(input);
   TargetAssignments targets(members);
   std::vector<size_t> missing(members);
   size_t with_one_more = total % members;
   for (size_t i = 0; i < members; ++i) {
     size_t one_more = with_one_more > 0 ? 1 : 0;
     const size_t share = total / members + one_more;
-    const PartitionSet* assigned = input.members[i].assigned;
-    missing[i] = assigned ? keep_share(input, *assigned, share, targets[i], free) : share;
+    missing[i] = keep_share(of_member[i], share, targets[i], free);
     if (missing[i] > 0 && one_more > 0 && members - i > with_one_more) {
       missing[i] -= 1;  // it moves less if a later member has it
       one_more = 0;

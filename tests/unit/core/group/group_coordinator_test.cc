@@ -137,7 +137,7 @@ TEST_F(GroupDoor, WhileLoadingOnlyHeartbeatsAreAnsweredWell) {
   GroupOutput none;
   coordinator.begin_loading(0, 6, none);
   EXPECT_EQ(error_of(join(join_request())), ErrorCode::CoordinatorLoadInProgress);
-  EXPECT_EQ(coordinator.heartbeat({.group_id = "g"}, 0), ErrorCode::None);
+  EXPECT_EQ(coordinator.heartbeat({.group_id = "g"}, {}), ErrorCode::None);
   EXPECT_EQ(error_of(coordinator.list({})), ErrorCode::CoordinatorLoadInProgress);
   EXPECT_EQ(error_of(coordinator.describe("g", 5)), ErrorCode::CoordinatorLoadInProgress);
   coordinator.finish_loading(0, 0);

@@ -71,6 +71,19 @@ std::pair<std::string, int32_t> partition_name(const std::string& text) {
   return {text.substr(0, dash), std::stoi(text.substr(dash + 1))};
 }
 
+// "[t-0,t-1]" is a consumer's real assignment. Other text stays as it is.
+Bytes assignment_of(const std::string& text) {
+  if (!text.starts_with('[')) {
+    return bytes(text);
+  }
+  ConsumerProtocolAssignment assignment;
+  for (const std::string& item : split(text.substr(1, text.size() - 2), ',')) {
+    const size_t dash = item.find('-');
+    assignment.assigned_partitions.push_back({item.substr(0, dash), {std::stoi(item.substr(dash + 1))}});
+  }
+  return encode_assignment(assignment, 0).value();
+}
+
 Bytes subscription_to(const std::string& topics) {
   ConsumerProtocolSubscription subscription;
   subscription.topics = split(topics, ',');
@@ -130,6 +143,10 @@ void GroupTranscript::change_settings(const Command& command) {
   settings.initial_rebalance_delay_ms =
       static_cast<int32_t>(command.number("initial-delay", settings.initial_rebalance_delay_ms));
   settings.max_size = static_cast<int32_t>(command.number("max-size", settings.max_size));
+  settings.consumer.max_size = settings.max_size;
+  const std::string policy = command.option("migration", "bidirectional");
+  settings.consumer.may_upgrade = policy == "bidirectional" || policy == "upgrade";
+  settings.consumer.may_downgrade = policy == "bidirectional" || policy == "downgrade";
   settings.offset_metadata_max_bytes =
       static_cast<int32_t>(command.number("metadata-max", settings.offset_metadata_max_bytes));
   settings.offsets_retention_ms = command.number("retention", settings.offsets_retention_ms);
@@ -331,9 +348,12 @@ void GroupTranscript::sync(const Command& command) {
   request.generation_id = static_cast<int32_t>(command.number("gen", clients_[who].generation));
   request.protocol_type = command.option("type", "consumer");
   request.protocol_name = command.option("protocol", "range");
+  if (command.options.contains("instance")) {
+    request.group_instance_id = command.option("instance", "");
+  }
   for (const auto& [key, part] : command.options) {
     if (clients_.contains(key)) {
-      request.assignments.push_back({clients_[key].member_id, bytes(part)});
+      request.assignments.push_back({clients_[key].member_id, assignment_of(part)});
     }
   }
   drive(coordinator_->sync(request, ask(who, 5), now_ms_));
