@@ -14,6 +14,20 @@
 
 namespace kafka {
 
+namespace {
+
+TopicFilter creatable_topics_filter(Access access) {
+  if (!access.is_restricted()) {
+    return {};
+  }
+  return [access = std::move(access)](std::string_view topic) {
+    return access.allows({AclOperation::Create, ResourceType::Cluster, cluster_resource_name}) ||
+           access.check({AclOperation::Create, ResourceType::Topic, topic}).has_value();
+  };
+}
+
+}  // namespace
+
 void handle_streams_group_heartbeat(Node& node, Request& request) {
   const auto message = node.decode_or_close<StreamsGroupHeartbeatRequest>(request);
   if (!message) {
@@ -29,8 +43,8 @@ void handle_streams_group_heartbeat(Node& node, Request& request) {
     refuse_request(node, request, {ErrorCode::TopicAuthorizationFailed});
     return;
   }
-  node.run(node.groups().streams_heartbeat(*message, group_client(request), request.reply_to,
-                                           node.now_ms()));
+  node.run(node.groups().streams_heartbeat(*message, 
+      group_client(request, creatable_topics_filter(Access(node, request))), request.reply_to, node.now_ms()));
 }
 
 }  // namespace kafka

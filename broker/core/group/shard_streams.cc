@@ -20,7 +20,8 @@ GroupOutput GroupCoordinator::streams_heartbeat(const StreamsGroupHeartbeatReque
   if (request.member_epoch == joining_epoch) {
     make_room(member_bytes, now_ms, out);
   }
-  (*shard)->streams_heartbeat(request, {reply_to, client.client_id, client.host, {}}, now_ms, out);
+  (*shard)->streams_heartbeat(request, {reply_to, client.client_id, client.host, {}, client.may_use},
+                              now_ms, out);
   return out;
 }
 
@@ -74,7 +75,8 @@ Result<StreamsDecision> GroupShard::decide_streams(const StreamsGroupHeartbeatRe
                                    settings_.streams.of_group(image, id),
                                    joiner.client_id,
                                    joiner.client_host,
-                                   now_ms};
+                                   now_ms,
+                                   joiner.may_use};
   if (known != nullptr && !converts) {
     return decide_streams_heartbeat(*known->as<StreamsGroup>(), request, around);
   }

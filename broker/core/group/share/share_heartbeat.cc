@@ -55,7 +55,8 @@ class ShareMemberChange {
       look_at_topics(resubscribed);
     }
     retarget();
-    const bool reassigned = (resubscribed || member_.epoch != target_epoch_) && take_target();
+    const bool reassigned =
+        (group_epoch_ != group_.epoch() || member_.epoch != target_epoch_) && take_target();
     decision_.response = {.member_id = id_,
                           .member_epoch = member_.epoch,
                           .heartbeat_interval_ms = heartbeat_.settings.heartbeat_interval_ms};
@@ -148,6 +149,11 @@ class ShareMemberChange {
     if (change.items.empty()) {
       return;
     }
+    // share.auto.offset.reset is for new topics. With `latest`, it would skip the first records of a
+    // partition that was added to a topic that the group already reads.
+    for (auto& [partition, item] : change.items) {
+      item.start_offset = stateful().initialized.contains(partition.topic_id) ? 0 : no_offset;
+    }
     stateful_to_change().begin(change);
     if (!group_.is_changing_state()) {
       decision_.change = std::make_shared<ShareStateChange>(std::move(change));
@@ -191,6 +197,8 @@ class ShareMemberChange {
     std::erase_if(assigned, [&](const auto& topic) { return !subscribed.contains(topic.first); });
     if (member_.epoch != target_epoch_) {
       member_.previous_epoch = std::exchange(member_.epoch, target_epoch_);
+    } else if (assigned == member_.assigned) {
+      return false;
     }
     ShareAssignmentRecord record{{group_.id(), id_}, {{member_.epoch, member_.previous_epoch}}};
     fill_with(record.value->assigned_partitions, assigned);

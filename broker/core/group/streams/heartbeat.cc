@@ -6,8 +6,10 @@
 #include <ranges>
 #include <utility>
 
+#include "broker/base/text.h"
 #include "broker/core/group/consumer/topics.h"
 #include "broker/core/group/epochs.h"
+#include "broker/core/group/limits.h"
 #include "broker/core/group/streams/endpoints.h"
 #include "broker/core/group/streams/sticky_assignor.h"
 
@@ -348,6 +350,17 @@ void StreamsHeartbeat::tell_obstacle() {
   if (!plan().obstacle) {
     return;
   }
+  const auto& [code, detail] = *plan().obstacle;
+  std::vector<std::string> denied;
+  for (const auto& topic : plan().missing) {
+    if (around_.may_create && !around_.may_create(topic.name)) {
+      denied.push_back(topic.name);
+    }
+  }
+  if (!denied.empty()) {
+    return tell(code, fmt::format("{}; Unauthorized to CREATE on topics {}.", detail,
+                                  shortened(join_with(", ", denied), status_bytes_max)));
+  }
   std::vector<std::string> failures;
   for (const auto& topic : plan().missing) {
     if (const std::string* why = group_.creation_error(topic.name, around_.now_ms)) {
@@ -356,7 +369,6 @@ void StreamsHeartbeat::tell_obstacle() {
       decision_.topics_to_create.push_back(topic);
     }
   }
-  const auto& [code, detail] = *plan().obstacle;
   tell(code, failures.empty()
                  ? detail
                  : fmt::format("{}; Creation failed: {}.", detail, first_few(failures, "more")));

@@ -24,6 +24,7 @@ struct StreamsSurroundings {
   const std::string& client_id;
   const std::string& client_host;
   TimeMs now_ms;
+  std::function<bool(std::string_view topic)> may_create = {};  // If empty, it may create all.
 };
 
 struct StreamsDecision {

@@ -33,12 +33,14 @@ void GroupTranscript::share_offsets(const Command& command) {
 void GroupTranscript::share_state(const Command& command) {
   for (const auto& change : coordinator_->take_share_changes()) {
     PartitionSet partitions;
+    std::string from;
     for (auto& [id, item] : change->items) {
       partitions[id.topic_id].insert(id.partition);
+      from = item.start_offset == no_offset ? "" : fmt::format(" at {}", item.start_offset);
       item.error = command.words.empty() ? ErrorCode::None : ErrorCode::CoordinatorNotAvailable;
     }
-    say(fmt::format("share coordinator <- {} {} in state epoch {}",
-                    change->deletes ? "delete" : "initialize", text_of(partitions),
+    say(fmt::format("share coordinator <- {} {}{} in state epoch {}",
+                    change->deletes ? "delete" : "initialize", text_of(partitions), from,
                     change->state_epoch));
     drive(coordinator_->share_change_over(*change, now_ms_));
   }
