@@ -219,7 +219,7 @@ class BrokerConfig {
   std::string kraftlab_evidence_path;  // where requests are recorded for a lab; empty: nowhere
   std::string kraftlab_live_path;      // folder of a live recording (evidence/live.h); empty: none
   bool kraftlab_fast_failover_enable = true;
-  // Replaces each coordinator's limit on its state, so that tests can reach it. No property sets it.
+  // Replaces each coordinator's limit on its state, so that tests reach it. No property sets it.
   std::optional<size_t> coordinator_bytes_max;
 
   // What was set, by layer; DescribeConfigs reads it.

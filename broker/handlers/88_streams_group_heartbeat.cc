@@ -43,8 +43,9 @@ void handle_streams_group_heartbeat(Node& node, Request& request) {
     refuse_request(node, request, {ErrorCode::TopicAuthorizationFailed});
     return;
   }
-  node.run(node.groups().streams_heartbeat(*message, 
-      group_client(request, creatable_topics_filter(Access(node, request))), request.reply_to, node.now_ms()));
+  node.run(node.groups().streams_heartbeat(
+      *message, group_client(request, creatable_topics_filter(Access(node, request))),
+      request.reply_to, node.now_ms()));
 }
 
 }  // namespace kafka

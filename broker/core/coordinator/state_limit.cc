@@ -20,7 +20,7 @@ bool StateLimit::admits(const ClientKey& client, const StateCharge* target,
   return false;
 }
 
-// The allowance shrinks with the reserve, so a flood that reconnects leaves room for small requests.
+// The allowance shrinks with the reserve, so small requests outlast a flood that reconnects.
 size_t StateLimit::allowance_of(const ClientKey& client) const {
   constexpr size_t parts = 16;
   const auto left = [](size_t most, size_t used) { return most - std::min(most, used); };

@@ -2,7 +2,7 @@
 // removal of abandoned groups when that limit is reached.
 //
 // A group is abandoned if it has no members, no offsets and no share state, and the connection that
-// created it is closed. The next check of offsets.retention.check.interval.ms would remove it anyway.
+// created it is closed. The periodic check for expired offsets would remove it anyway.
 #include <algorithm>
 #include <iterator>
 #include <utility>

@@ -106,8 +106,9 @@ void GroupShard::sync(const SyncGroupRequest& request, const ReplyTo& reply_to, 
   }
   const Group& group = *existing->group.classic();
   const Member* sender = group.members().find(request.member_id);
-  if (sender != nullptr && !has_room(request.group_id, {sender->client_host, reply_to.connection_id},
-                                     growth_of(group, request))) {
+  if (sender != nullptr &&
+      !has_room(request.group_id, {sender->client_host, reply_to.connection_id},
+                growth_of(group, request))) {
     return refuse(ErrorCode::CoordinatorNotAvailable);
   }
   GroupEffects effects;

@@ -69,7 +69,8 @@ void GroupShard::share_heartbeat(const ShareGroupHeartbeatRequest& request, cons
                           : std::unexpected(admitted.error());
   const bool subscribes = decided && !decided->records.empty() &&
                           std::holds_alternative<ShareMemberRecord>(decided->records.front());
-  if (subscribes && !has_room(id, joiner.client(), member_bytes + bytes_of(decided->change.get()))) {
+  if (subscribes &&
+      !has_room(id, joiner.client(), member_bytes + bytes_of(decided->change.get()))) {
     decided = fail(ErrorCode::CoordinatorNotAvailable, "No room for another subscription.");
   }
   if (!decided) {
@@ -123,7 +124,8 @@ void GroupShard::alter_share_offsets(const AlterShareGroupOffsetsRequest& reques
   using Answer = AlterShareGroupOffsetsResponse;
   const std::string& id = request.group_id;
   if (must_wait_for_share_group(id)) {
-    return postpone_heartbeat<Answer>(&GroupShard::alter_share_offsets, request, asker, now_ms, out);
+    return postpone_heartbeat<Answer>(&GroupShard::alter_share_offsets, request, asker, now_ms,
+                                      out);
   }
   const ShareGroup fresh(id, settings_.share, now_ms);
   const auto group = find(id) != nullptr ? idle_share_group(id) : Result<const ShareGroup*>(&fresh);
@@ -157,7 +159,8 @@ void GroupShard::delete_share_offsets(const DeleteShareGroupOffsetsRequest& requ
                                       const Joiner& asker, TimeMs now_ms, GroupOutput& out) {
   using Answer = DeleteShareGroupOffsetsResponse;
   if (must_wait_for_share_group(request.group_id)) {
-    return postpone_heartbeat<Answer>(&GroupShard::delete_share_offsets, request, asker, now_ms, out);
+    return postpone_heartbeat<Answer>(&GroupShard::delete_share_offsets, request, asker, now_ms,
+                                      out);
   }
   const auto group = idle_share_group(request.group_id);
   if (!group) {

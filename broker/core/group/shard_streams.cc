@@ -20,8 +20,8 @@ GroupOutput GroupCoordinator::streams_heartbeat(const StreamsGroupHeartbeatReque
   if (request.member_epoch == joining_epoch) {
     make_room(member_bytes, now_ms, out);
   }
-  (*shard)->streams_heartbeat(request, {reply_to, client.client_id, client.host, {}, client.may_use},
-                              now_ms, out);
+  (*shard)->streams_heartbeat(
+      request, {reply_to, client.client_id, client.host, {}, client.may_use}, now_ms, out);
   return out;
 }
 

@@ -2,6 +2,7 @@
 // tests/unit/core/group; here is what only a node can show.
 #include "broker/core/controller/image.h"
 #include "broker/handlers/group_client.h"
+#include "protocol/api/02_list_offsets.h"
 #include "protocol/api/08_offset_commit.h"
 #include "protocol/api/09_offset_fetch.h"
 #include "protocol/api/10_find_coordinator.h"
@@ -177,6 +178,27 @@ TEST_F(GroupRequestsTest, OffsetsGoWithTheirTopic) {
   EXPECT_EQ(committed("t", 0), -1);
   create_topic("t");
   EXPECT_EQ(committed("t", 0), -1);
+}
+
+TEST_F(GroupRequestsTest, TombstonesFitASmallMessageLimit) {
+  start({{"message.max.bytes", "500"}, {"offsets.topic.num.partitions", "1"}});
+  constexpr int32_t partitions = 100;
+  create_topic("t", partitions);
+  await_coordinator();
+  TestClient client = connect();
+  for (int32_t partition = 0; partition < partitions; ++partition) {
+    ASSERT_EQ(first_error(client.ask<OffsetCommitResponse>(commit("t", partition, 5), 9)),
+              ErrorCode::None);
+  }
+  DeleteTopicsRequest deletion;
+  deletion.topics = {{"t", {}}};
+  deletion.timeout_ms = 10'000;
+  client.ask<DeleteTopicsResponse>(deletion, 6);
+  create_topic("t", partitions);
+  EXPECT_EQ(committed("t", partitions - 1), -1);
+  const ListOffsetsRequest end{.replica_id = -1, .topics = {{"__consumer_offsets", {{0, -1, -1}}}}};
+  EXPECT_EQ(client.ask<ListOffsetsResponse>(end, 7).topics.at(0).partitions.at(0).offset,
+            2 * partitions);
 }
 
 TEST_F(GroupRequestsTest, CommitsAndFetchesByTopicId) {

@@ -153,7 +153,8 @@ Result<SyncGroupResponse> answer_classic_sync(const ConsumerGroup& group,
       request.protocol_name.value_or(protocols.front().name) != protocols.front().name) {
     return fail(ErrorCode::InconsistentGroupProtocol);
   }
-  if (group.assignment_epoch() > member->epoch && member->state != MemberState::UnrevokedPartitions) {
+  if (group.assignment_epoch() > member->epoch &&
+      member->state != MemberState::UnrevokedPartitions) {
     return fail(ErrorCode::RebalanceInProgress);
   }
   SyncGroupResponse response;
@@ -173,18 +174,21 @@ Bytes classic_assignment(const ConsumerMember& member, const MetadataImage& imag
     }
   }
   // The assignment has the version of the subscription, which its first two bytes state.
-  Reader subscription(member.metadata.classic_member_metadata->supported_protocols.front().metadata);
+  Reader subscription(
+      member.metadata.classic_member_metadata->supported_protocols.front().metadata);
   auto bytes = encode_assignment(
-      assignment, std::clamp<int16_t>(subscription.int16(), 0, ConsumerProtocolAssignment::max_version));
+      assignment,
+      std::clamp<int16_t>(subscription.int16(), 0, ConsumerProtocolAssignment::max_version));
   CHECK(bytes.has_value(), "an assignment does not encode: {}", bytes.error().message);
   return std::move(*bytes);
 }
 
 bool awaits_classic_join(const ConsumerGroup& group) {
   return group.epoch() > group.assignment_epoch() &&
-         std::ranges::all_of(group.members() | std::views::values, [](const ConsumerMember& member) {
-           return member.is_classic() || member.epoch == static_leaving_epoch;
-         });
+         std::ranges::all_of(group.members() | std::views::values,
+                             [](const ConsumerMember& member) {
+                               return member.is_classic() || member.epoch == static_leaving_epoch;
+                             });
 }
 
 ErrorCode check_classic_heartbeat(const ConsumerGroup& group, const HeartbeatRequest& request,

@@ -79,7 +79,8 @@ class ConsumerGroup {
   const ConsumerMember* member(std::string_view member_id) const;
   const ConsumerMember* static_member(const std::optional<std::string>& instance_id) const;
   // A member that the group knows by its id or its instance id always has room.
-  bool is_full_for(std::string_view member_id, const std::optional<std::string>& instance_id) const {
+  bool is_full_for(std::string_view member_id,
+                   const std::optional<std::string>& instance_id) const {
     return std::ssize(members_) >= settings_->max_size && member(member_id) == nullptr &&
            static_member(instance_id) == nullptr;
   }

@@ -191,9 +191,8 @@ bool can_downgrade(const ConsumerGroup& group, const std::vector<std::string>& l
 }
 
 std::vector<GroupRecord> downgrade(const ConsumerGroup& group,
-                                   const std::vector<std::string>& leaving,
-                                   bool must_rebalance, const MetadataImage& image,
-                                   int64_t wall_ms) {
+                                   const std::vector<std::string>& leaving, bool must_rebalance,
+                                   const MetadataImage& image, int64_t wall_ms) {
   const auto members = staying(group, leaving);
   GroupMetadataValue value;
   value.protocol_type = "consumer";

@@ -28,11 +28,10 @@ bool has_unowned_partition(const ConsumerGroup& group, const MetadataImage& imag
 // Whether only classic members would remain without these members.
 bool can_downgrade(const ConsumerGroup& group, const std::vector<std::string>& leaving,
                    const ConsumerGroupSettings& settings);
-// The records that convert the remaining members to a classic group. If it must rebalance, its record
-// names no leader, so that a later coordinator knows that, too (Group::restored).
+// The records that convert the remaining members to a classic group. If it must rebalance, its
+// record names no leader, so that a later coordinator knows that, too (Group::restored).
 std::vector<GroupRecord> downgrade(const ConsumerGroup& group,
-                                   const std::vector<std::string>& leaving,
-                                   bool must_rebalance, const MetadataImage& image,
-                                   int64_t wall_ms);
+                                   const std::vector<std::string>& leaving, bool must_rebalance,
+                                   const MetadataImage& image, int64_t wall_ms);
 
 }  // namespace kafka

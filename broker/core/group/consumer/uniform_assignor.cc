@@ -39,7 +39,8 @@ LastTargets last_targets(const AssignorInput& input) {
       const auto of_topic = taken.find(topic);
       for (const int32_t partition : partitions) {
         const auto index = static_cast<size_t>(partition);
-        if (of_topic != taken.end() && index < of_topic->second.size() && !of_topic->second[index]) {
+        if (of_topic != taken.end() && index < of_topic->second.size() &&
+            !of_topic->second[index]) {
           of_topic->second[index] = true;
           own.emplace_back(topic, partition);
         }
@@ -57,8 +58,7 @@ LastTargets last_targets(const AssignorInput& input) {
 }
 
 // Returns how many more the member may have. What it has beyond its share becomes free.
-size_t keep_share(const PartitionList& own, size_t share, PartitionSet& kept,
-                  PartitionList& free) {
+size_t keep_share(const PartitionList& own, size_t share, PartitionSet& kept, PartitionList& free) {
   for (const auto& [topic, partition] : own) {
     if (share > 0) {
       share -= 1;

@@ -149,8 +149,8 @@ class ShareMemberChange {
     if (change.items.empty()) {
       return;
     }
-    // share.auto.offset.reset is for new topics. With `latest`, it would skip the first records of a
-    // partition that was added to a topic that the group already reads.
+    // share.auto.offset.reset is for new topics. With `latest`, it would skip the first records of
+    // a partition that was added to a topic that the group already reads.
     for (auto& [partition, item] : change.items) {
       item.start_offset = stateful().initialized.contains(partition.topic_id) ? 0 : no_offset;
     }

@@ -5,6 +5,7 @@
 
 #include <fstream>
 #include <map>
+#include <random>
 #include <sstream>
 
 #include "broker/core/group/consumer/topics.h"
@@ -114,6 +115,33 @@ TEST(Assignor, EveryPartitionHasOneOwner) {
     }
     for (const auto& [topic, count] : group.input.partition_count) {
       EXPECT_EQ(static_cast<int32_t>(owners[topic].size()), count);
+    }
+  }
+}
+
+TEST(Assignor, AnyEarlierTargetsLeadToOneOwnerForEachPartition) {
+  std::mt19937 random(1);
+  for (AskedGroup& group : asked_groups()) {
+    for (auto& [member, partitions] : group.assigned) {
+      for (const auto& [topic, count] : group.input.partition_count) {
+        for (int32_t partition = -2; partition < count + 2; ++partition) {
+          if (random() % 2 == 0) {
+            partitions[topic].insert(partition);
+          }
+        }
+      }
+    }
+    PartitionSet owned;
+    for (const auto& [member, partitions] : group.ask()) {
+      for (const auto& [topic, numbers] : partitions) {
+        for (const int32_t number : numbers) {
+          EXPECT_TRUE(owned[topic].insert(number).second);
+        }
+      }
+    }
+    for (const auto& [topic, numbers] : owned) {
+      EXPECT_EQ(*numbers.begin(), 0);
+      EXPECT_EQ(std::ssize(numbers), group.input.partition_count.at(topic));
     }
   }
 }

@@ -316,7 +316,9 @@ TEST_F(FullCoordinator, AFloodThatReconnectsIsBoundedAndLeavesRoom) {
 
 TEST_F(FullCoordinator, AMemberOfTheFloodingClientMayRejoin) {
   JoinGroupRequest request = join_request();
-  const auto send = [&] { return settle(coordinator.join(request, {"c", "/h"}, {7, 1, 0, 3}, {})); };
+  const auto send = [&] {
+    return settle(coordinator.join(request, {"c", "/h"}, {7, 1, 0, 3}, {}));
+  };
   send();
   request.member_id = coordinator.describe("g", 5).members.at(0).member_id;
   fill(7, "/h");

@@ -173,7 +173,7 @@ TEST(GroupLoader, AMemberKeepsItsRebalanceTimeoutInACompactedLog) {
   WrittenLog log;
   log.add(member.assignment_record("g"));
   log.add(member.metadata_record("g"));
-  EXPECT_EQ(Loaded(log).shard.next_deadline_ms(), 31'000);
+  EXPECT_EQ(Loaded(log).shard.find("g")->wake_at_ms(), 31'000);
 }
 
 TEST(GroupLoader, AnAssignorOfAnotherBrokerIsReplacedByTheDefault) {

@@ -79,7 +79,8 @@ Bytes assignment_of(const std::string& text) {
   ConsumerProtocolAssignment assignment;
   for (const std::string& item : split(text.substr(1, text.size() - 2), ',')) {
     const size_t dash = item.find('-');
-    assignment.assigned_partitions.push_back({item.substr(0, dash), {std::stoi(item.substr(dash + 1))}});
+    assignment.assigned_partitions.push_back(
+        {item.substr(0, dash), {std::stoi(item.substr(dash + 1))}});
   }
   return encode_assignment(assignment, 0).value();
 }

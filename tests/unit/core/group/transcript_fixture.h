@@ -30,7 +30,8 @@
 //   topic t partitions=4         makes a topic, or more partitions; life=1 gives it another id
 //
 //   hold | release | fail ERROR    appends wait; all that wait are durable; all that wait failed
-//   restart                        a new coordinator reads the log
+//   time-out                       all appends that wait reach offsets.commit.timeout.ms
+//   restart [takes=0]              a new coordinator reads the log, in so many milliseconds
 //   unload                         another broker leads the partition now
 //   wall-clock -3600000            somebody sets the wall clock; t= goes on as before
 // All of them take group=g. Members are shown by letter; A' is A's second member id.

@@ -38,7 +38,8 @@ class ShareStates : public testing::Test {
   }
 
   bool topic_exists_ = true;
-  ShareCoordinator coordinator_{{.bytes_max = 100'000, .exists = [this](const auto&) { return topic_exists_; }}};
+  ShareCoordinator coordinator_{
+      {.bytes_max = 100'000, .exists = [this](const auto&) { return topic_exists_; }}};
 };
 
 TEST_F(ShareStates, LateRequestsUndoNothing) {
