@@ -37,15 +37,25 @@ ConfigMap overrides_of(const CreateTopicsRequest::CreatableTopic& topic) {
   return overrides;
 }
 
+// Unlike DescribeConfigs, this response also counts a setting in another unit, such as log.roll.hours.
+ConfigSource source_at_creation(const ConfigEntry& entry, const BrokerConfig& broker) {
+  for (const ConfigSynonym& synonym : topic_synonyms(entry.name)) {
+    if (entry.source == ConfigSource::Default && broker.is_set(synonym.name)) {
+      return broker.layers().find(synonym.name).source;
+    }
+  }
+  return entry.source;
+}
+
 // Every configuration that a new topic has, and where it comes from.
 void describe_created(const CreateTopicsRequest::CreatableTopic& topic, const BrokerConfig& broker,
                       CreatableTopicResult& result) {
   for (ConfigEntry& entry : describe_topic(overrides_of(topic), broker)) {
     auto& config = result.configs->emplace_back();
+    config.config_source = static_cast<int8_t>(source_at_creation(entry, broker));
     config.name = std::move(entry.name);
     config.value = std::move(entry.value);
     config.read_only = entry.read_only;
-    config.config_source = static_cast<int8_t>(entry.source);
     config.is_sensitive = entry.sensitive;
   }
 }

@@ -30,6 +30,7 @@ SETTINGS = {
         "offsets.topic.num.partitions": 4,
         "min.insync.replicas": 2,
         "log.retention.ms": 111_000,
+        "log.roll.hours": 2,
         "log.cleaner.max.compaction.lag.ms": 1_000,
         "group.consumer.min.session.timeout.ms": 10_000,
         "controller.quota.window.num": 10_000,
@@ -131,6 +132,19 @@ def test_each_node_shows_its_own_defaults_of_a_topic(cluster):
     assert [one["Value"] for one in configs if one["Name"] == "retention.ms"] == ["111000"]
     await_topic(cluster.bootstrap, "defaults")
     assert [described(cluster[i], TOPIC, "defaults", "retention.ms") for i in (2, 3)] == ["222000", "604800000"]
+
+
+def test_create_topics_says_where_the_controller_found_each_value(cluster):
+    configs = create(cluster[2], "sources", configs=[("segment.bytes", "2000000")])["Topics"][0]["Configs"]
+    sources = {one["Name"]: one["ConfigSource"] for one in configs}
+    of_topic, of_cluster, of_file, default = 1, 3, 4, 5
+    expected = {
+        "segment.bytes": of_topic,
+        "min.insync.replicas": of_cluster,
+        "segment.ms": of_file,
+        "flush.ms": default,
+    }
+    assert {name: sources[name] for name in expected} == expected
 
 
 def test_the_controllers_min_isr_becomes_the_clusters_default(cluster):
