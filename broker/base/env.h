@@ -11,7 +11,7 @@
 //   - A File is a name and, when needed, an open descriptor. Opening an existing file costs no
 //     system call until its first use. Open descriptors are limited and reused, so you may keep any
 //     number of Files.
-//   - A File remembers the path it was opened with. After a rename, drop it and open the new name.
+//   - Drop a File before it or its directory is renamed or removed: a Windows drive demands that.
 //   - All calls come from the core thread, except those of a PendingSync or a FileWriter, and reading
 //     a FileSlice.
 #pragma once

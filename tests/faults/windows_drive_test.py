@@ -1,6 +1,7 @@
 """A broker whose data is on an imitated Windows drive, which renames and removes nothing that is open."""
 
 import contextlib
+import os
 import pathlib
 import socket
 import subprocess
@@ -28,8 +29,8 @@ def drive(tmp_path_factory):
 def node(drive, tmp_path):
     class OnTheDrive(nodes.Kraftlab):
         def start_command(self):
-            preload = f"LD_PRELOAD={drive}"
-            return ["env", preload, "ASAN_OPTIONS=verify_asan_link_order=0", *super().start_command()]
+            sanitizer = f"ASAN_OPTIONS={os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0"
+            return ["env", f"LD_PRELOAD={drive}", sanitizer, *super().start_command()]
 
     made = OnTheDrive(tmp_path, {"log.segment.delete.delay.ms": 0})
     made.properties["log.dirs"] += f",{tmp_path / 'second'}"
