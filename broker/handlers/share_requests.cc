@@ -7,9 +7,7 @@ namespace kafka {
 
 Result<> check_share_groups_enabled(const Node& node) {
   if (node.image().feature_level("share.version") < 1) {
-    return fail(
-        ErrorCode::UnsupportedVersion,
-        "Share groups are disabled. Run kafka-features.sh upgrade --feature share.version=1.");
+    return fail(ErrorCode::UnsupportedVersion);
   }
   return {};
 }

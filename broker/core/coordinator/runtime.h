@@ -170,10 +170,10 @@ Result<Shard*> CoordinatorRuntime<Shard>::shard_for(std::string_view key,
   const auto at =
       partition_count_ > 0 ? shards_.find(partition_of_key(key, partition_count_)) : shards_.end();
   if (at == shards_.end()) {
-    return fail(ErrorCode::NotCoordinator, "this broker is not the coordinator");
+    return fail(ErrorCode::NotCoordinator);
   }
   if (!(access == ShardAccess::Read ? at->second->is_readable() : at->second->active())) {
-    return fail(ErrorCode::CoordinatorLoadInProgress, "the coordinator is loading");
+    return fail(ErrorCode::CoordinatorLoadInProgress);
   }
   return at->second.get();
 }

@@ -58,7 +58,9 @@ template <class Response>
 Response response_with(const Error& error) {
   Response response;
   response.error_code = static_cast<int16_t>(error.code);
-  response.error_message = error.message;
+  if (!error.message.empty()) {
+    response.error_message = error.message;
+  }
   return response;
 }
 

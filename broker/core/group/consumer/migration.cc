@@ -28,7 +28,9 @@ Result<OwnedPartitions> assigned_to(const Group& group, const Member& member,
     return must_stay(group, "the embedded consumer protocol is malformed.");
   }
   if (assignment->user_data && !assignment->user_data->empty()) {
-    return must_stay(group, "an unsupported custom assignor is in use.");
+    return must_stay(group,
+                     "an unsupported custom assignor is in use. Please refer to the documentation "
+                     "or switch to a default assignor before re-attempting the upgrade.");
   }
   for (const auto& topic : assignment->assigned_partitions) {
     const TopicImage* known = image.topic(topic.topic);
