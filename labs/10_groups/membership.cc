@@ -50,6 +50,39 @@ std::vector<Dropout> dropouts_of(const Model& model) {
   return all;
 }
 
+// The times of the member's last heartbeats before it dropped out, the latest first.
+std::vector<int64_t> last_heartbeats_us(const Model& model, const Dropout& dropout) {
+  std::vector<int64_t> times;
+  for (uint64_t frame = dropout.frame - 1; frame > 0 && times.size() < 2; --frame) {
+    const Fact& request = model.requests.at(frame - 1);
+    const auto api = static_cast<kafka::ApiKey>(model.exchanges.at(frame - 1).header.api_key);
+    if (api == kafka::ApiKey::Heartbeat && request.client_id == dropout.client_id) {
+      times.push_back(request.arrived_us);
+    }
+  }
+  return times;
+}
+
+// The coordinator has removed a member whose heartbeats came in time, and then stopped for a session.
+bool diagnose_silence(const Model& model, const Dropout& dropout, const Join& join,
+                      Finding& finding) {
+  const std::vector<int64_t> times = last_heartbeats_us(model, dropout);
+  const int64_t session_us = int64_t{join.session_timeout_ms} * 1000;
+  if (dropout.has_left || times.size() < 2 || times[0] - times[1] >= session_us ||
+      dropout.arrived_us - times[0] < session_us) {
+    return false;
+  }
+  finding.saw = msg("{}; it had sent no heartbeat for {} ms, and its session lasts {} ms",
+                    finding.saw, (dropout.arrived_us - times[0]) / 1000, join.session_timeout_ms);
+  finding.advice =
+      model.client == Client::Aiokafka
+          ? msg("pack with await asyncio.sleep(), because time.sleep() stops the heartbeats")
+          : msg("the client stops its heartbeats if the whole process is blocked, or if the packer "
+                "does not poll for {}",
+                terms::max_poll_interval);
+  return true;
+}
+
 // By the timeouts that the member joined with.
 void diagnose_dropout(const Model& model, const Dropout& dropout, const Join& join,
                       Finding& finding) {
@@ -75,11 +108,6 @@ void diagnose_dropout(const Model& model, const Dropout& dropout, const Join& jo
     finding.advice =
         msg("the coordinator got no heartbeat in that time. Set {} to a third of it or less",
             heartbeat_interval);
-    if (model.client == Client::Aiokafka) {
-      finding.advice =
-          msg("{}. Pack with await asyncio.sleep(), because time.sleep() stops the heartbeats",
-              finding.advice);
-    }
   }
 }
 
@@ -102,7 +130,7 @@ Finding nobody_is_evicted(const Model& model) {
   if (first.error == static_cast<int16_t>(kafka::ErrorCode::FencedInstanceId)) {
     finding.advice =
         msg("two packers have the same {}. Use $CLIENT_ID, or none", terms::instance_id);
-  } else if (join != joins.end()) {
+  } else if (join != joins.end() && !diagnose_silence(model, first, *join, finding)) {
     diagnose_dropout(model, first, *join, finding);
   }
   return finding;

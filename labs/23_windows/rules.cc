@@ -184,7 +184,7 @@ bool reads_state(const Model& model, const Record& total) {
          });
 }
 
-std::optional<Finding> gap_after_slow_restore(const Model& model, const Message& expected) {
+std::optional<Finding> gap_after_restore(const Model& model, const Message& expected) {
   const auto gap = find_entry(model, &Entry::is_skipped);
   if (!gap) {
     return std::nullopt;
@@ -193,25 +193,39 @@ std::optional<Finding> gap_after_slow_restore(const Model& model, const Message&
                                .saw = msg("{} lacks {}", named(gap->total), named(gap->sale)),
                                .records = {as_found(gap->total.record), as_found(gap->sale)}},
                               true);
-  return diagnose_slow_restore(model, gap->total.record, finding) ? std::optional(finding)
-                                                                  : std::nullopt;
+  const Record& wrong = gap->total.record;
+  return diagnose_slow_restore(model, wrong, finding) ||
+                 diagnose_partial_restore(model, wrong, finding)
+             ? std::optional(finding)
+             : std::nullopt;
+}
+
+// Null: none has taken effect.
+const Commit* last_commit_of_sales(const Model& model) {
+  const auto last =
+      std::ranges::find_if(model.commits.rbegin(), model.commits.rend(), [](const Commit& one) {
+        return one.by_program() && one.topic == "sales" && one.effective != 0;
+      });
+  return last != model.commits.rend() ? &*last : nullptr;
+}
+
+Message last_commit_line(const Commit* last) {
+  return last == nullptr
+             ? msg("no such commit took effect")
+             : msg("frame {}: the last commit has the offset {}", last->frame, last->offset);
 }
 
 Finding missing_commit(const Model& model, int64_t count) {
-  const auto commits = model.commits_for("sales");
-  const auto last = std::ranges::find_if(commits.rbegin(), commits.rend(),
-                                         [](const Commit& one) { return one.effective != 0; });
+  const Commit* last = last_commit_of_sales(model);
   Finding finding = fail_with(
       {.expected = msg("a group commits offset {} of sales", count),
-       .saw = last == commits.rend()
-                  ? msg("no such commit took effect")
-                  : msg("frame {}: the last commit has the offset {}", last->frame, last->offset),
+       .saw = last_commit_line(last),
        .advice = msg("old sales are deleted, so a new start cannot read them again. Commit the "
                      "next offset after each sale, also after a late one")});
   finding.headline = msg("the program did not commit the sales that it had read");
   // Without a total for the next sale, it may not have got as far as that commit.
   const auto sales = windowed_records(model, "sales");
-  const auto next = last == commits.rend()
+  const auto next = last == nullptr
                         ? sales.end()
                         : std::ranges::find(sales, last->offset, &WindowedRecord::offset);
   if (next != sales.end() && !next->is_late && !find_entry(model, [&](const Entry& one) {
@@ -243,7 +257,7 @@ Finding sums_survive(const Model& model) {
   const Message advice =
       msg("keep the sums in a topic, and read it to its end before the first sale. Kafka Streams "
           "does that with its changelog");
-  if (const auto gap = gap_after_slow_restore(model, expected)) {
+  if (const auto gap = gap_after_restore(model, expected)) {
     return *gap;
   }
   if (const auto lost = find_entry(
@@ -330,10 +344,13 @@ Finding closed_windows_are_complete(const Model& model) {
          .records = {as_found(*sale)}});
   }
   if (!has_closing_sales(model)) {
-    return fail_with({.expected = msg("a group commits each offset of sales"),
-                      .saw = msg("no such commit took effect"),
-                      .advice = advice_for_unhandled(
-                          model, msg("go on reading sales until the grader stops the program"))});
+    Finding finding =
+        fail_with({.expected = msg("a group commits offset {} of sales", model.log("sales").size()),
+                   .saw = last_commit_line(last_commit_of_sales(model)),
+                   .advice = advice_for_unhandled(
+                       model, msg("go on reading sales until the grader stops the program"))});
+    finding.headline = msg("the program did not get through all sales");
+    return finding;
   }
   return pass_with(expected, {}, model.output("totals"));
 }

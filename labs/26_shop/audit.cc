@@ -7,6 +7,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/restores.h"
+#include "labs/grader/verdict/slow_restore.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab::shop {
@@ -45,6 +46,7 @@ Message advice_on_state() {
       "the outcome's transaction. Or read shipments and refunds to their ends first");
 }
 
+// A start that repeats its own write knew of that write, whatever its restore has read.
 Failure repeated(const Model& model, const Record& first, const Record& again) {
   const bool has_restarted = again.incarnation != first.incarnation;
   Message advice = msg("a payment can come twice. Remember which orders are settled");
@@ -58,7 +60,8 @@ Failure repeated(const Model& model, const Record& first, const Record& again) {
           .saw = msg("{}, but {}", named(again), named(first)),
           .advice = advice,
           .fault = has_restarted ? last_fault(model, first.incarnation + 1) : Message(),
-          .records = {as_found(first), as_found(again)}};
+          .records = {as_found(first), as_found(again)},
+          .is_diagnosed = !has_restarted};
 }
 
 // After all orders that were due by the end of that wave, and are not refunded. Only the first outcome
@@ -193,8 +196,12 @@ std::optional<Violation> audit(const Model& model, const Books& books) {
   std::map<std::string, int> stock = books.delivered;
   for (const Record& outcome : books.outcomes) {
     if (auto failure = wrong_outcome(model, books, outcome, stock)) {
+      Finding finding = fail_with(std::move(*failure), true);
+      if (!finding.is_diagnosed && !diagnose_slow_restore(model, outcome, finding)) {
+        diagnose_partial_restore(model, outcome, finding);
+      }
       return Violation{.stage = books.stage_of_wave.at(books.wave_at(outcome.frame)),
-                       .finding = fail_with(std::move(*failure), true)};
+                       .finding = std::move(finding)};
     }
   }
   const int stage = books.stage_of_wave.at(books.wave_at(UINT64_MAX));

@@ -8,18 +8,9 @@
 #include "labs/26_shop/audit.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
-#include "labs/grader/verdict/slow_restore.h"
 
 namespace kraftlab::shop {
 namespace {
-
-// No restore can explain that.
-bool repeats_its_own_write(const Books& books, const Record& outcome) {
-  return std::ranges::any_of(books.outcomes, [&](const Record& one) {
-    return one.key == outcome.key && one.incarnation == outcome.incarnation &&
-           one.frame < outcome.frame;
-  });
-}
 
 Finding judge_stage(const Model& model, int stage) {
   const Message expected = msg("the shop's books are right in stage {}", stage);
@@ -32,13 +23,6 @@ Finding judge_stage(const Model& model, int stage) {
     const Message passed = plural("{} stage passes", "{} stages pass", stage - 1);
     violation->finding.stages = joined(
         {stage > 1 ? passed : Message(), msg("stage {} of {} fails", stage, stage_count)}, "; ");
-    const std::vector<uint64_t> frames = judged_frames_of(violation->finding);
-    for (const Record& outcome : books.outcomes) {
-      if (violation->finding.final && !frames.empty() && outcome.frame == frames.front() &&
-          !repeats_its_own_write(books, outcome)) {
-        diagnose_slow_restore(model, outcome, violation->finding);
-      }
-    }
     return violation->finding;
   }
   const bool is_done = books.waves.size() == books.stage_of_wave.size() && books.is_wave_whole;
@@ -85,7 +69,7 @@ constexpr Rule lab_rules[] = {
            "new start has only what is in Kafka."),
      stage_passes<3>},
     {"26.4", msgid("the books stay right through errors"), msgid("an error made the books wrong"),
-     msgid("The broker rejects each kind of write and commit once. After an error, memory is\n"
+     msgid("The broker rejects each kind of write and commit. After an error, memory is\n"
            "ahead of Kafka. The shop can undo that and try again, or end: the next start\n"
            "reads what Kafka has."),
      stage_passes<4>},

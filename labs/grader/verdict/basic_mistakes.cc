@@ -9,6 +9,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/ending.h"
+#include "labs/grader/verdict/last_start.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -137,6 +138,15 @@ Message advice_for_missing(const Model& model, const ExpectedTopic& wanted,
     return one.value == missing.value && (!missing.key || one.key == missing.key) &&
            !one.is_committed() && one.fate != Fate::Duplicate;
   });
+  // A crash explains nothing if the next start was free to send the record again.
+  const bool is_unexplained =
+      last == sent.rend()
+          ? !model.run.services.empty()
+          : std::ranges::count(model.crashes, last->incarnation, &Crash::incarnation) > 0;
+  if (Message steps = is_unexplained ? last_steps_of_last_start(model) : Message();
+      !steps.empty()) {
+    return steps;
+  }
   if (last == sent.rend()) {
     return has_exited_with_error(model) ? msg("fix the program's own error first") : Message();
   }

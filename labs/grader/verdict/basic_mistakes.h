@@ -13,7 +13,8 @@ namespace kraftlab {
 // field that differs.
 Message nearest_expected(const Model& model, const ExpectedTopic& wanted, const Record& record);
 
-// From what became of the last attempt to send it. Empty if there was none, and nothing shows why.
+// From what became of the last attempt to send it, or from what a stuck program did last. Empty if
+// nothing shows why it is missing.
 Message advice_for_missing(const Model& model, const ExpectedTopic& wanted,
                            const ExpectedRecord& missing);
 

@@ -43,12 +43,14 @@ struct Failure {
   Message advice;
   Message fault;
   std::vector<FoundRecord> records = {};
+  bool is_diagnosed = false;  // see Finding
 };
 
 // `final`: see Finding.
 inline Finding fail_with(Failure failure, bool final = false) {
   Finding finding;
   finding.outcome = Outcome::Fail;
+  finding.is_diagnosed = failure.is_diagnosed;
   finding.expected = std::move(failure.expected);
   finding.saw = std::move(failure.saw);
   finding.advice = std::move(failure.advice);

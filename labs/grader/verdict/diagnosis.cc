@@ -7,6 +7,7 @@
 #include "labs/grader/diagnoses/error_table.h"
 #include "labs/grader/diagnoses/names.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/restores.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -104,6 +105,28 @@ Message advice_on_error_handler(const Model& model, const Fact& rejected) {
                              : Message();
 }
 
+// For a program that has exited after the error, but has committed on its way out. Otherwise empty.
+Message advice_on_commit_at_exit(const Model& model, const Fact& rejected) {
+  const auto follows = [&](const Fact& one) {
+    return one.incarnation == rejected.incarnation && one.arrived_us >= rejected.answered_us;
+  };
+  const auto advances = [&](const Commit& one) {
+    const Commit* before = model.committed(one.group, one.topic, one.partition, one.frame);
+    return follows(one) && one.effective != 0 && (before == nullptr || before->offset < one.offset);
+  };
+  const auto commit = std::ranges::find_if(model.commits, advances);
+  if (rejected.incarnation < 0 || rejected.answered_us == 0 || commit == model.commits.end() ||
+      model.incarnations.at(static_cast<size_t>(rejected.incarnation)).status == 0 ||
+      std::ranges::any_of(model.records, follows)) {
+    return {};
+  }
+  return msg(
+      "after that error, frame {} committed offset {}, and then the program exited. That commit "
+      "skips the rejected record. Check each write, and do not commit after a failed one, not even "
+      "in a final cleanup",
+      commit->frame, commit->offset);
+}
+
 }  // namespace
 
 Message fate_line(const Model& model, const ExpectedTopic& wanted, const ExpectedRecord& missing) {
@@ -120,6 +143,9 @@ Message fate_line(const Model& model, const ExpectedTopic& wanted, const Expecte
     }
     if (record.fate == Fate::Truncated) {
       return msg("frame {} carried it, and the next leader did not have it", record.frame);
+    }
+    if (model.exchanges.at(record.frame - 1).fault.is(FaultAction::Crash)) {
+      return msg("frame {} carried it, but the grader killed the program then", record.frame);
     }
     if (record.acks == 0) {
       return msg("frame {} carried it with acks = 0: the client gets no confirmation",
@@ -183,11 +209,18 @@ bool diagnose_rejection(const Model& model, const Fact& request, Finding& findin
     finding.advice = std::move(advice);
     return true;
   }
+  const std::string api(kafka::name(key));
+  const bool ignores_errors = model.end && model.end->unchecked.contains(api);
+  if (Message advice = advice_on_commit_at_exit(model, request);
+      key == kafka::ApiKey::Produce && !ignores_errors && !advice.empty()) {
+    finding.advice = std::move(advice);
+    return true;
+  }
   finding.advice =
       key == kafka::ApiKey::Produce
           ? advice_for_failed_write(model)
           : msg("check the result of each commit. After an error, commit again or end the program");
-  if (const std::string api(kafka::name(key)); model.end && model.end->unchecked.contains(api)) {
+  if (ignores_errors) {
     finding.advice = msg("{}. This line ignores the error, as earlier starters did: {}",
                          finding.advice, told(model.end->unchecked.at(api)));
   }
@@ -206,7 +239,7 @@ bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Diff
       finding.saw = joined({finding.saw, unseen}, ": ");
       finding.advice = msg("remove the white space around the value before you send it");
     }
-    return !unseen.empty();
+    return !unseen.empty() || diagnose_partial_restore(model, difference.record, finding);
   }
   if (difference.kind != Difference::Kind::Missing) {
     return false;

@@ -20,7 +20,7 @@ Message advice_for_failed_write(const Model& model);
 // The program went on after this Produce or commit as if it had succeeded. False: it was not rejected.
 bool diagnose_rejection(const Model& model, const Fact& request, Finding& finding);
 
-// Another topic, white space around a value, or an ignored rejection. False: none of them.
+// Another topic, white space around a value, a partial restore, or an ignored rejection. False: none of them.
 bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Difference& difference,
                      Finding& finding);
 

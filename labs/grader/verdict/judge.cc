@@ -7,6 +7,7 @@
 #include "labs/grader/verdict/disturbances.h"
 #include "labs/grader/verdict/ending.h"
 #include "labs/grader/verdict/error_probe.h"
+#include "labs/grader/verdict/last_start.h"
 #include "labs/grader/verdict/rule.h"
 #include "labs/grader/verdict/step_checks.h"
 #include "labs/grader/verdict/undone_work.h"
@@ -127,12 +128,27 @@ Outcome outcome_of(const std::vector<Finding>& findings) {
   return outcome;
 }
 
+// The rules of a service explain a missing record by the start that handled it, and a later one may hang.
+void explain_stuck_service(const Model& model, Finding& failed) {
+  if (model.run.services.empty() || failed.final || failed.is_diagnosed) {
+    return;
+  }
+  if (Message obstacle = obstacle_of_last_start(model); !obstacle.empty()) {
+    failed.advice = std::move(obstacle);
+    failed.names = {};
+  }
+}
+
 void explain_ending(const Model& model, Verdict& verdict) {
   note_ending(model,
               verdict.outcome == Outcome::Pass   ? TaskState::Done
               : verdict.outcome == Outcome::Fail ? TaskState::Undone
                                                  : TaskState::Unknown,
               verdict);
+  if (verdict.outcome == Outcome::Fail && verdict.ending == Ending::Stuck) {
+    explain_stuck_service(model,
+                          *std::ranges::find(verdict.findings, Outcome::Fail, &Finding::outcome));
+  }
   if (verdict.outcome != Outcome::Fail) {
     verdict.own_error = {};
   } else if (verdict.ended_early()) {

@@ -1,6 +1,7 @@
 #include "labs/grader/verdict/restores.h"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -75,7 +76,44 @@ bool asks_for_true_end(const Model& model, const Takeover& takeover) {
   });
 }
 
+// The committing start had got records of that topic before it wrote anything.
+bool is_of_restore(const Model& model, const Commit& commit) {
+  const auto write = std::ranges::find(model.records, commit.incarnation, &Record::incarnation);
+  return commit.transactional_id.empty() && commit.effective != 0 &&
+         std::ranges::any_of(model.fetches, [&](const Fetch& fetch) {
+           return fetch.incarnation == commit.incarnation && fetch.topic == commit.topic &&
+                  fetch.is_delivery() &&
+                  (write == model.records.end() || fetch.frame < write->frame);
+         });
+}
+
 }  // namespace
+
+bool diagnose_partial_restore(const Model& model, const Record& wrong, Finding& finding) {
+  if (model.run.services.empty()) {
+    return false;
+  }
+  for (const Commit& commit : model.commits | std::views::reverse) {
+    const auto has_read_earlier = [&](const Fetch& fetch) {
+      return fetch.incarnation == wrong.incarnation && fetch.topic == commit.topic &&
+             fetch.partition == commit.partition && fetch.offset < commit.offset;
+    };
+    if (commit.incarnation < 0 || commit.incarnation >= wrong.incarnation || commit.offset == 0 ||
+        model.sent(commit.topic).empty() || !is_of_restore(model, commit)) {
+      continue;
+    }
+    if (std::ranges::any_of(model.fetches, has_read_earlier)) {
+      return false;
+    }
+    finding.advice = msg(
+        "the restarted program did not read {} from its beginning. An earlier restore had "
+        "committed offset {} of it in frame {}. Restore from the beginning, and without commits",
+        commit.topic, commit.offset, commit.frame);
+    finding.is_diagnosed = true;
+    return true;
+  }
+  return false;
+}
 
 std::optional<Finding> early_restore(const Model& model) {
   for (const Takeover& takeover : takeovers_in(model)) {

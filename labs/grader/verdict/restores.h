@@ -18,4 +18,8 @@ namespace kraftlab {
 // response is in no recording, so a lab's text must ask for one of these three.
 std::optional<Finding> early_restore(const Model& model);
 
+// Sets the advice if the sender of a wrong record has skipped the beginning of its state, because an
+// earlier restore had committed an offset there. Returns whether it has.
+bool diagnose_partial_restore(const Model& model, const Record& wrong, Finding& finding);
+
 }  // namespace kraftlab

@@ -6,7 +6,7 @@
 
 #include "labs/grader/model/share_view.h"
 #include "labs/grader/verdict/ending.h"
-#include "labs/grader/verdict/repeated_error.h"
+#include "labs/grader/verdict/last_start.h"
 #include "labs/local/os/text_columns.h"
 
 namespace kraftlab {
@@ -102,18 +102,15 @@ Message advice_for_unhandled(const Model& model, Message if_absent) {
   if (ended.crashed()) {
     return msg("fix the program's own error first");
   }
-  if (const auto repeated =
-          ended.ending == Ending::Stuck ? repeated_error_in(model) : std::nullopt) {
-    return msg("the program kept running, but {}. notes/manual/errors.md explains that error",
-               repeated->line());
+  if (Message obstacle = obstacle_of_last_start(model); !obstacle.empty()) {
+    return obstacle;
   }
   const bool has_left = std::ranges::any_of(model.end->starts, [&](const Start& start) {
     return runs_until_stopped(model.run) && start.exit_code == 0 && !start.idle &&
            !start.timed_out && !start.restarted;
   });
   return ended.ending == Ending::Stuck && !has_left && has_got_input(model)
-             ? msg("the program got input and kept running, but did not do this work. Either it "
-                   "skips the work, or it waits: look for a long sleep or a call that blocks")
+             ? last_steps_of_last_start(model)
              : if_absent;
 }
 
