@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/slow_restore.h"
@@ -169,8 +170,9 @@ RunData data_of(uint64_t seed, int version) {
   data.faults = {fmt::format("crash reading sales writing totals from record {} of sales",
                              sales_before(data, ".more") + 1)};
   if (version >= 2) {
-    data.faults.push_back(fmt::format("reject writing totals from record {} of sales",
-                                      sales_before(data, ".overlap") + 1));
+    data.faults.push_back(fmt::format("reject writing totals from record {} of sales{}",
+                                      sales_before(data, ".overlap") + 1,
+                                      version >= 5 ? rejection_options(0) : ""));
   }
   data.broker = with_session_timeout(2'000);
   data.broker["group.streams.min.session.timeout.ms"] = "2000";
@@ -188,7 +190,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 4);
+  return data_of(seed, 5);
 }
 
 std::vector<Action> cue(const Model& model) {

@@ -151,6 +151,21 @@ bool is_time_to_kill(const Model& model, const Books& books) {
          model.requests.back().arrived_us > began_us + cut_us_max;
 }
 
+// An order whose response was lost looks settled, but the shop may be about to write it again. A crash
+// or a cut would hide that repeat. A shop need not retry, so the grader waits only for one hold.
+bool awaits_retry(const Model& model) {
+  return std::ranges::any_of(model.records, [&](const Record& lost) {
+    const auto is_retry = [&](const Record& one) {
+      return one.frame > lost.frame && one.topic == lost.topic && one.key == lost.key &&
+             one.answered_us != 0;
+    };
+    return model.exchanges.at(lost.frame - 1).fault.is(FaultAction::Lose) &&
+           lost.arrived_us > model.incarnations.back().started_us &&
+           model.requests.back().arrived_us < lost.arrived_us + (int64_t{hold_ms} * 1000) &&
+           std::ranges::none_of(model.records, is_retry);
+  });
+}
+
 }  // namespace
 
 RunData data_of(uint64_t seed, int version) {
@@ -173,7 +188,8 @@ RunData data_of(uint64_t seed, int version) {
   data.faults = {
       "crash reading orders,payments writing shipments,refunds,*",
       fmt::format("error POLICY_VIOLATION Produce of shipments at request 1 after {} ms", hold_ms),
-      "reject reading orders,payments writing shipments,refunds"};
+      "reject reading orders,payments writing shipments,refunds" +
+          (version >= 4 ? rejection_options(0) : "")};
   if (version >= 2) {
     data.faults.emplace_back("lose Produce of shipments at request 1");
     data.faults.emplace_back("lose Produce of refunds at request 1");
@@ -192,7 +208,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
+  return data_of(seed, 4);
 }
 
 std::vector<Action> cue(const Model& model) {
@@ -206,7 +222,7 @@ std::vector<Action> cue(const Model& model) {
                ? std::vector<Action>{action::KillNode{doomed_node(model.run)}}
                : std::vector<Action>();
   }
-  if (books.first_unsettled() != nullptr) {
+  if (books.first_unsettled() != nullptr || awaits_retry(model)) {
     return {};
   }
   const std::vector<std::string>& faults = model.run.faults;

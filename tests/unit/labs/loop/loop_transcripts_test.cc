@@ -10,12 +10,14 @@
 //   commit P TOPIC OFFSET [with FAULT]
 //   init P ID TIMEOUT_MS         InitProducerId
 //   join P SESSION_MS [held]     JoinGroup; `release` answers the one that is held
+//   settle P [with FAULT]        lab 26: ships each paid order that is open; `retry P` repeats the last
 //   exit P STATUS
 //   repeat N COMMAND; COMMAND    does these commands N times
 //   wait MS                      only now does the loop notice what has happened
 #include <algorithm>
 #include <iterator>
 
+#include "labs/26_shop/waves.h"
 #include "labs/local/os/words.h"
 #include "protocol/api/11_join_group.h"
 #include "protocol/api/22_init_producer_id.h"
@@ -84,6 +86,10 @@ class LoopTranscript : public SimulatedRun, public testing::WithParamInterface<s
     } else if (command.verb == "commit") {
       commit("program", command.word(1), 0, std::stoll(command.word(2)));
       sent_by(process, fault);
+    } else if (command.verb == "settle") {
+      settle(process, fault);
+    } else if (command.verb == "retry") {
+      write(process, "shipments", last_shipment_, fault);
     } else if (command.verb == "init") {
       add("program",
           kafka::InitProducerIdRequest{.transactional_id = command.word(1),
@@ -103,6 +109,16 @@ class LoopTranscript : public SimulatedRun, public testing::WithParamInterface<s
       sent_by(process, fault);
     } else {
       ADD_FAILURE() << "unknown command: " << command.verb;
+    }
+  }
+
+  void settle(int process, const std::string& fault) {
+    const shop::Books books = shop::books_of(model_of(history_));
+    for (const auto& [id, order] : books.orders) {
+      if (order.paid && order.outcomes.empty()) {
+        last_shipment_ = id + ":" + order.placed.value.value_or("");
+        write(process, "shipments", last_shipment_, fault);
+      }
     }
   }
 
@@ -169,6 +185,7 @@ class LoopTranscript : public SimulatedRun, public testing::WithParamInterface<s
   Outcome rules_ = Outcome::Inconclusive;
   std::vector<Action> asked_;
   size_t held_ = 0;
+  std::string last_shipment_;
 };
 
 TEST_P(LoopTranscript, PlaysAsWritten) {
