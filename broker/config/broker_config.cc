@@ -270,8 +270,12 @@ std::optional<std::string> BrokerConfig::text_for(std::string_view listener,
 
 Result<BrokerConfig> BrokerConfig::with_dynamic(ConfigMap cluster_dynamic,
                                                 ConfigMap broker_dynamic) const {
-  return BrokerConfigReader().read(
+  Result<BrokerConfig> changed = BrokerConfigReader().read(
       {layers_.static_values, std::move(cluster_dynamic), std::move(broker_dynamic)});
+  if (changed) {
+    changed->coordinator_bytes_max = coordinator_bytes_max;
+  }
+  return changed;
 }
 
 Result<ParsedBrokerConfig> parse_broker_config(const ConfigMap& properties,
