@@ -317,17 +317,34 @@ Finding no_sale_counts_twice(const Model& model) {
                    has_closing_sales(model) ? Witness(model.crashes) : Witness());
 }
 
+// The first fault between the sale and its total was a rejection, and the program did not exit over it.
+void diagnose_skipped_rejection(const Model& model, const Entry& gap, Finding& finding) {
+  const auto fault = std::ranges::find_if(model.requests, [&](const Fact& one) {
+    return gap.sale.frame < one.frame && one.frame < gap.total.record.frame &&
+           one.incarnation >= 0 &&
+           (one.is_rejected || model.exchanges.at(one.frame - 1).fault.is_crash());
+  });
+  if (fault != model.requests.end() &&
+      model.incarnations.at(static_cast<size_t>(fault->incarnation)).is !=
+          ProgramState::Is::Ended) {
+    diagnose_rejection(model, *fault, finding);
+  }
+}
+
 Finding closed_windows_are_complete(const Model& model) {
   const Message expected = msg("the last total of each closed window has all its sales");
   if (const auto gap = find_entry(model, &Entry::is_skipped)) {
     const Message fault = last_crash_before(model, gap->total.record.frame);
-    return fail_with({.expected = expected,
-                      .saw = msg("{} lacks {}", named(gap->total), named(gap->sale)),
-                      .advice = fault.empty() ? msg("add each sale to the sum of its window")
-                                              : advice_on_atomicity(),
-                      .fault = fault,
-                      .records = {as_found(gap->total.record), as_found(gap->sale)}},
-                     true);
+    Finding finding =
+        fail_with({.expected = expected,
+                   .saw = msg("{} lacks {}", named(gap->total), named(gap->sale)),
+                   .advice = fault.empty() ? msg("add each sale to the sum of its window")
+                                           : advice_on_atomicity(),
+                   .fault = fault,
+                   .records = {as_found(gap->total.record), as_found(gap->sale)}},
+                  true);
+    diagnose_skipped_rejection(model, *gap, finding);
+    return finding;
   }
   if (const auto sale = first_uncounted(model)) {
     const Commit* commit = commit_of_sales(model, sale->offset + 1);
