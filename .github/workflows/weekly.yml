@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [forms, solutions, fuzzers, seeds, bugs, warnings, sanitizers, apache]
+        part: [forms, solutions, fuzzers, seeds, bugs, warnings, compiler, sanitizers, apache]
     uses: ./.github/workflows/tests.yml
     with:
       name: ${{ matrix.part }}

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $only, $pattern and $folder
 # ./lab test --long: what is too slow for CI. Each part has a function long_PART.
 
-long_parts=(forms solutions fuzzers seeds bugs warnings sanitizers apache)
+long_parts=(forms solutions fuzzers seeds bugs warnings compiler sanitizers apache)
 
 run_long() {
   local part

@@ -334,11 +334,14 @@ def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
     for folder in ("faults", "labs"):
         project.write(f"tests/{folder}/{folder}_test.py", (project.root / "tests/clients/some_test.py").read_text())
     project.with_solutions()
+    project.script(".lab/long/compiler/venv/bin/python", "")
+    for folder in ("tests/current_compiler", ".lab/long/compiler/venv"):
+        project.write(f"{folder}/requirements.txt", "")
     status, summary = project.run("--long", KRAFTLAB_SIM_SEEDS="2")
     assert status == 1 and "FAILED: the sanitizers' reports" in summary
-    assert summary.endswith("\n18 passed, 1 failed, 2 skipped\n")
+    assert summary.endswith("\n19 passed, 1 failed, 2 skipped\n")
     calls = (project.root / "lab-calls").read_text()
-    for call in ("sim --bugs", "-DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON", "-DKRAFTLAB_SANITIZE=ON"):
+    for call in ("sim --bugs", "-DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON", "-DKRAFTLAB_SANITIZE=ON", "grade 01"):
         assert call in calls
 
 
