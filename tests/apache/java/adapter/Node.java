@@ -23,6 +23,7 @@ public final class Node {
   private final Cluster cluster;
   private final SharedServer shared;
   private final Ports ports;
+  private final KafkaConfig config;
   private final Principals principals;
   private final MetadataLog metadata;
   private final Set<Role> roles = new ConcurrentSkipListSet<>();
@@ -34,6 +35,7 @@ public final class Node {
     this.cluster = cluster;
     this.shared = shared;
     ports = new Ports(shared);
+    config = NodeProperties.withMetricsSettings(this);
     principals = new Principals(this);
     metadata = new MetadataLog(this);
     ServerStandIns.addQuorum(this);
@@ -43,6 +45,7 @@ public final class Node {
   public static Node of(SharedServer shared) { return Cluster.current().nodeOf(shared); }
 
   public int id() { return shared.nodeId(); }
+  public KafkaConfig config() { return config; }
   public MetadataLog metadata() { return metadata; }
   public CompletableFuture<Integer> firstPort() { return firstPort; }
   public void formatWith(BootstrapMetadata bootstrap) { this.bootstrap = bootstrap; }
@@ -51,7 +54,6 @@ public final class Node {
 
   Cluster cluster() { return cluster; }
   SharedServer shared() { return shared; }
-  KafkaConfig config() { return shared.brokerConfig(); }
   Ports ports() { return ports; }
   Principals principals() { return principals; }
   boolean isRunning() { return process != null && process.isServing(); }

@@ -8,9 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import kafka.server.KafkaConfig;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.config.types.Password;
 import scala.jdk.javaapi.CollectionConverters;
@@ -26,6 +29,22 @@ final class NodeProperties {
     this.roles = roles;
   }
 
+  /** Returns the broker's configuration for the tests, which compare its size with what DescribeConfigs lists. */
+  static KafkaConfig withMetricsSettings(Node node) {
+    return new KafkaConfig(node.shared().brokerConfig().props(), false) {
+      @Override
+      public Map<String, ?> nonInternalValues() {
+        var values = new HashMap<String, Object>(super.nonInternalValues());
+        values.putAll(metricsSettings(node));
+        return values;
+      }
+    };
+  }
+
+  private static Map<String, String> metricsSettings(Node node) {
+    return Map.of("kraftlab.metrics.host", "127.0.0.1", "kraftlab.metrics.port", text(node.ports().metrics()));
+  }
+
   void write(Path file) throws IOException {
     node.config().originals().forEach((name, value) -> {
       if (value != null) {
@@ -33,14 +52,11 @@ final class NodeProperties {
       }
     });
     properties.put("process.roles", text(roles).toLowerCase());
-    properties.put("kraftlab.metrics.host", "127.0.0.1");
-    properties.put("kraftlab.metrics.port", text(node.ports().metrics()));
+    properties.putAll(metricsSettings(node));
     // The older harness gives its controller no log.dirs, and all nodes would share the default directory.
     if (!properties.containsKey("log.dirs") && !properties.containsKey("log.dir")) {
       properties.put("log.dirs", node.config().metadataLogDir());
     }
-    // The older harness ends this map with a comma.
-    properties.computeIfPresent("listener.security.protocol.map", (name, map) -> text(map).replaceAll(",$", ""));
     // With an empty persister, Apache Kafka keeps no share state. kraftlab needs a state topic that fits the cluster.
     if ("".equals(properties.get("group.share.persister.class.name"))) {
       for (String name : List.of("replication.factor", "min.isr", "num.partitions")) {

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import kafka.network.ConnectionQuotas;
 import kafka.server.ClientRequestQuotaManager;
 import kafka.server.QuotaFactory.QuotaManagers;
 import kafka.server.ReplicationQuotaManager;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Quota;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -26,13 +28,15 @@ import org.apache.kafka.server.quota.ControllerMutationQuotaManager;
 /** Stand-ins with which the tests wait until a node knows a quota. They read the node's metadata log. */
 public final class QuotaStandIns {
   public static QuotaManagers managers(Node node) {
-    ReplicationQuotaManager replication = StandIn.of(ReplicationQuotaManager.class).build();
     return new QuotaManagers(
         manager(node, ClientQuotaManager.class, "consumer_byte_rate"),
         manager(node, ClientQuotaManager.class, "producer_byte_rate"),
         manager(node, ClientRequestQuotaManager.class, "request_percentage"),
         manager(node, ControllerMutationQuotaManager.class, "controller_mutation_rate"),
-        replication, replication, replication, Optional.empty());
+        throttle(node, "leader.replication.throttled.rate"),
+        throttle(node, "follower.replication.throttled.rate"),
+        throttle(node, "replica.alter.log.dirs.io.max.bytes.per.second"),
+        Optional.empty());
   }
 
   static ConnectionQuotas connectionQuotas(Node node) {
@@ -41,6 +45,21 @@ public final class QuotaStandIns {
       var entities = List.of(Map.of(IP, address), Collections.<String, String>singletonMap(IP, null));
       return first(node, entities, "connection_creation_rate").map(Double::intValue).orElse(Integer.MAX_VALUE);
     }).build();
+  }
+
+  private static ReplicationQuotaManager throttle(Node node, String setting) {
+    return StandIn.of(ReplicationQuotaManager.class)
+        .answers("upperBound", call -> {
+          Object rate = node.metadata().withDynamicSettings(node.config()).originals().get(setting);
+          return rate == null ? Long.MAX_VALUE : Long.parseLong(rate.toString());
+        })
+        .answers("isThrottled", call -> {
+          TopicPartition partition = call.getArgument(0);
+          Properties topic = node.metadata().cache().topicConfig(partition.topic());
+          var replicas = List.of(topic.getProperty(setting.replace(".rate", ".replicas"), "").split(","));
+          return replicas.contains("*") || replicas.contains(partition.partition() + ":" + node.id());
+        })
+        .build();
   }
 
   private static <T> T manager(Node node, Class<T> type, String quota) {

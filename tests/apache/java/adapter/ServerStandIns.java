@@ -8,16 +8,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Map;
 import kafka.network.SocketServer;
 import kafka.raft.KafkaRaftManager;
 import kafka.server.ControllerApis;
 import kafka.server.KafkaApis;
 import kafka.server.KafkaConfig;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.BrokerRegistrationRequest;
 import org.apache.kafka.common.requests.BrokerRegistrationResponse;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.ResultOrError;
@@ -77,6 +85,7 @@ public final class ServerStandIns {
         .answers("findTopicIds", call -> completedFuture(call.<Collection<String>>getArgument(1).stream()
             .collect(toMap(topic -> topic, topic -> ResultOrError.of(metadata.cache().getTopicId(topic))))))
         .answers("registerBroker", call -> completedFuture(register(node, call.getArgument(1))))
+        .answers("incrementalAlterConfigs", call -> completedFuture(alter(node, call.getArgument(1))))
         .answers("waitForReadyBrokers", call -> {
           if (!Wait.until(Duration.ofMinutes(1), () -> unfencedBrokers(node) >= call.<Integer>getArgument(0))) {
             throw new AssertionError("Only " + unfencedBrokers(node) + " brokers are unfenced");
@@ -114,6 +123,18 @@ public final class ServerStandIns {
 
   private static long unfencedBrokers(Node node) {
     return node.metadata().image().cluster().brokers().values().stream().filter(broker -> !broker.fenced()).count();
+  }
+
+  private static Map<ConfigResource, ApiError> alter(
+      Node node, Map<ConfigResource, Map<String, Map.Entry<OpType, String>>> changes) throws IOException {
+    var operations = new HashMap<ConfigResource, Collection<AlterConfigOp>>();
+    changes.forEach((resource, settings) -> operations.put(resource, settings.entrySet().stream()
+        .map(each -> new AlterConfigOp(
+            new ConfigEntry(each.getKey(), each.getValue().getValue()), each.getValue().getKey()))
+        .toList()));
+    var request = new IncrementalAlterConfigsRequest.Builder(operations.keySet(), operations, false).build();
+    var response = (IncrementalAlterConfigsResponse) Requests.toController(node, request);
+    return IncrementalAlterConfigsResponse.fromResponseData(response.data());
   }
 
   private static BrokerRegistrationReply register(Node node, BrokerRegistrationRequestData broker) throws IOException {

@@ -54,11 +54,11 @@ public class BrokerServer implements KafkaBroker {
   public Time time() { return shared.time(); }
   public KafkaRaftManager<?> raftManager() { return shared.raftManager(); }
   public int boundPort(ListenerName listener) { return node.boundPort(listener.value()); }
-  public KafkaConfig config() { return node.metadata().withDynamicSettings(shared.brokerConfig()); }
+  public KafkaConfig config() { return node.metadata().withDynamicSettings(node.config()); }
   public KRaftMetadataCache metadataCache() { return node.metadata().cache(); }
   public Option<?> remoteLogManagerOpt() { return Option.empty(); }
 
-  public SocketServer socketServer() { return ServerStandIns.socketServer(node, shared.brokerConfig()); }
+  public SocketServer socketServer() { return ServerStandIns.socketServer(node, node.config()); }
   public KafkaApis dataPlaneRequestProcessor() { return ServerStandIns.apis(node); }
   public BrokerLifecycleManager lifecycleManager() { return ServerStandIns.lifecycleManager(node); }
   public LogManager logManager() { return LogStandIns.logManager(node); }
