@@ -1,5 +1,7 @@
 package adapter;
 
+import static java.util.stream.Collectors.toMap;
+
 import java.io.File;
 import java.time.Duration;
 import java.util.Map;
@@ -16,6 +18,8 @@ import org.apache.kafka.storage.internals.log.LogCleaner;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.ProducerStateEntry;
+import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.mockito.invocation.InvocationOnMock;
 import scala.Option;
@@ -130,8 +134,20 @@ public final class LogStandIns {
         .answers("logSegments", call -> Segments.of(directory).stream().map(LogStandIns::segment).toList())
         .answers("topicId", call -> Optional.of(metadata.cache().getTopicId(topic)))
         .answers("config", call -> LogConfig.fromProps(logDefaults(replica.node()), metadata.cache().topicConfig(topic)))
+        .answers("producerStateManager", call -> producers(replica))
         .does("roll", call -> replica.roll())
         .build()));
+  }
+
+  private static ProducerStateManager producers(Replica replica) {
+    return StandIn.of(ProducerStateManager.class)
+        .answers("activeProducers", call -> replica.producers().stream().collect(toMap(
+            producer -> producer.producerId(),
+            producer -> StandIn.of(ProducerStateEntry.class)
+                .returns("producerId", producer.producerId())
+                .returns("producerEpoch", (short) producer.producerEpoch())
+                .build())))
+        .build();
   }
 
   private static LogSegment segment(File file) {

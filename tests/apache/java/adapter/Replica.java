@@ -9,13 +9,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
+import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.requests.DescribeProducersRequest;
+import org.apache.kafka.common.requests.DescribeProducersResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.metadata.LeaderAndIsr;
 
-/** A partition on one broker, as its files, its metadata log and ListOffsets show it. */
+/** A partition on one broker, as the broker's files and responses show it. */
 record Replica(Node node, TopicPartition partition) {
   /** A future log is the copy that a move to another log directory makes. */
   Optional<File> directory(boolean isFuture) {
@@ -53,6 +58,13 @@ record Replica(Node node, TopicPartition partition) {
       }
     }
     return 0;
+  }
+
+  List<ProducerState> producers() {
+    var topic = new TopicRequest().setName(partition.topic()).setPartitionIndexes(List.of(partition.partition()));
+    var request = new DescribeProducersRequest.Builder(new DescribeProducersRequestData().setTopics(List.of(topic)));
+    var response = (DescribeProducersResponse) Requests.toBroker(node, request.build());
+    return response.data().topics().get(0).partitions().get(0).activeProducers();
   }
 
   /** No request rolls a log, so the broker restarts with an empty last segment. */
