@@ -36,7 +36,10 @@ def test_a_failure_must_be_listed():
     assert kinds("a.Quota#exempt", ("1", "failed", "There is no stand-in")) == ["cannot_judge"]
 
 
-@pytest.mark.parametrize("run", [("1", "passed"), ("1", "disabled"), ("1", "failed", "Node 0 crashed")])
+@pytest.mark.parametrize(
+    "run",
+    [("1", "passed"), ("1", "disabled"), ("1", "failed", "Timeout"), ("1", "failed", "no stand-in\nNode 0 crashed")],
+)
 def test_a_listed_test_must_fail_with_the_listed_error(run):
     assert kinds("a.Quota#exempt", run) == ["unexpected"]
 

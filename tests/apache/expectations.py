@@ -10,6 +10,7 @@ PASSED = "passed"
 UNEXPECTED = "unexpected"
 NOT_RUN = "not_run"
 LISTED_FAILURES = ("cannot_judge", "differs")
+NODE_FAILURE = re.compile(r"Node \d+ (crashed|exited by itself|did not stop)")  # No entry excuses these.
 
 
 @dataclass(frozen=True)
@@ -66,6 +67,6 @@ class Expectations:
                 return Verdict(test, run, UNEXPECTED, "it is listed in not_passing.toml, but did not fail")
             return Verdict(test, run, run.outcome)
         for entry in entries:
-            if re.search(entry.error, run.message):
+            if re.search(entry.error, run.message) and not NODE_FAILURE.search(run.message):
                 return Verdict(test, run, entry.kind)
         return Verdict(test, run, UNEXPECTED, ("it is listed with another error: " if entries else "") + run.message)
