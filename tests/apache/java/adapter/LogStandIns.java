@@ -133,7 +133,8 @@ public final class LogStandIns {
         .answers("numberOfSegments", call -> Segments.of(directory).size())
         .answers("logSegments", call -> Segments.of(directory).stream().map(LogStandIns::segment).toList())
         .answers("topicId", call -> Optional.of(metadata.cache().getTopicId(topic)))
-        .answers("config", call -> LogConfig.fromProps(logDefaults(replica.node()), metadata.cache().topicConfig(topic)))
+        .answers("config",
+            call -> LogConfig.fromProps(logDefaults(replica.node()), metadata.cache().topicConfig(topic)))
         .answers("producerStateManager", call -> producers(replica))
         .does("roll", call -> replica.roll())
         .build()));
