@@ -16,6 +16,7 @@ namespace {
 constexpr int32_t revocation_timeout_ms = 20'000;
 constexpr int64_t heartbeat_pause_ms = 400;
 constexpr int64_t commit_pause_ms = 300;
+constexpr int heartbeats_per_full_one = 5;
 
 // It has to give up everything, and join with epoch 0.
 bool must_join_anew(ErrorCode error) {
@@ -144,6 +145,10 @@ void SimConsumerMember::heartbeat(int run) {
     return;
   }
   doing_ = "sends a heartbeat";
+  if ((history_.has_replays() || has_lost_a_heartbeat_) &&
+      ++heartbeats_ % heartbeats_per_full_one == 0) {
+    says_everything_ = true;
+  }
   ask<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
       coordinator_, heartbeat_request(),
       [this, run, sent_us = world_.now_us()](const Result<ConsumerGroupHeartbeatResponse>& answer) {
@@ -151,6 +156,7 @@ void SimConsumerMember::heartbeat(int run) {
           return;
         }
         ErrorCode error = answer ? static_cast<ErrorCode>(answer->error_code) : answer.error().code;
+        has_lost_a_heartbeat_ = has_lost_a_heartbeat_ || !answer;
         // A coordinator that was deposed, and has not heard of it, answers by what it knows.
         if (error == ErrorCode::None && history_.is_deposed(coordinator_)) {
           error = ErrorCode::NotCoordinator;

@@ -64,6 +64,10 @@ class SimConsumerMember final : public SimClient {
   std::map<int32_t, Reading> reading_;
   // After a failure the coordinator is told everything, and tells everything.
   bool says_everything_ = true;
+  // Only one response has a new assignment, and it may go to a replayed or late heartbeat, which
+  // nobody waits for. If there may be such a heartbeat, the member sometimes says everything.
+  bool has_lost_a_heartbeat_ = false;
+  int heartbeats_ = 0;
   int run_ = 0;  // grows with each new start; answers to older ones are void
   bool restless_ = true;
   std::string doing_ = "nothing";

@@ -34,6 +34,7 @@ class OwnershipHistory {
   }
   // Requests come more than once: one of a member's earlier heartbeats may revoke what it reads now.
   void expect_replays();
+  bool has_replays() const { return replays_; }
 
   // The coordinator has answered a heartbeat that was sent at `sent_us`.
   void heard(const std::string& member, int32_t epoch, int32_t coordinator, int64_t sent_us);
