@@ -11,6 +11,7 @@ from twin import tools
 from twin.batches import CODECS
 from twin.groups import CLASSIC, CONSUMER
 from twin.history import AGES_MS, DAY_MS, HOUR_MS, JITTER_MS_MAX, History, Record, step
+from twin.mixed_group import MixedGroup
 
 SEEDS_OF_A_RESTART_PLAN = 75
 RESTART_PLANS = (("clean", "hard"), ("hard", "clean"), ("hard", "hard"))
@@ -381,8 +382,10 @@ class Generator:
     def history(self, seed):
         for name in self.pick("a", "a", "ab"):
             self.create_topic(name)
+        mixed_group = MixedGroup(seed)
         for restart in (*RESTART_PLANS[seed // SEEDS_OF_A_RESTART_PLAN % len(RESTART_PLANS)], None):
             self.draw(self.pick(12, 20, 30))
+            self.steps += mixed_group.draw()
             if restart:
                 self.add("restart", how=restart)
         self.finish()

@@ -12,7 +12,7 @@ from twin.history import MEMBER_TIMEOUT_MS
 from twin.parallel import for_each
 from twin.session import wait
 
-CLASSIC, CONSUMER = "c", "k"  # the groups that have members
+CLASSIC, CONSUMER, MIXED = "c", "k", "m"  # the groups that have members
 CLASSIC_MEMBERS_MAX = 2
 MEMBER_ID_REQUIRED = 79
 JOINING, LEAVING, LEAVING_FOR_A_WHILE = 0, -1, -2  # epochs of the consumer protocol
@@ -22,12 +22,22 @@ JOINING, LEAVING, LEAVING_FOR_A_WHILE = 0, -1, -2  # epochs of the consumer prot
 class Member:
     name: str
     instance: str | None
-    protocols: tuple
+    protocols: tuple  # empty for a member of the consumer protocol
     id: str = ""
     epoch: int = 0  # or generation
     protocol: str = "range"  # the one that the group chose
     topics: tuple = ()
     owned: list = dataclasses.field(default_factory=list)
+
+
+def encode_name(topic):
+    return struct.pack(">h", len(topic)) + topic.encode()
+
+
+def first_partitions(topics):
+    """An assignment that the coordinator can read, which it must do to upgrade the group."""
+    assigned = b"".join(encode_name(topic) + struct.pack(">ii", 1, 0) for topic in topics)
+    return struct.pack(">hi", 0, len(topics)) + assigned + struct.pack(">i", -1)
 
 
 class Groups:
@@ -36,7 +46,7 @@ class Groups:
     def __init__(self, session):
         self.session = session
         self.members = {}
-        self.leader = None  # of the classic group
+        self.leaders = {}  # by group
 
     def identity(self, group, member, stale):
         """The fields by which a request names its sender. `stale`: with the epoch before the member's own."""
@@ -50,38 +60,39 @@ class Groups:
     def join(self, group, member, topics):
         one = self.members[member]
         one.topics = [self.session.name(topic) for topic in topics]
-        if group == CLASSIC:
-            self.rebalance(one)
+        if one.protocols:
+            self.rebalance(group, one)
         else:
-            one.id, one.owned = self.session.name(member), []
+            # The range assignor sorts by id, and "~" follows the random id of a classic member.
+            one.id, one.owned = "~" * (group == MIXED) + self.session.name(member), []
             fields = {"SubscribedTopicNames": one.topics, "ServerAssignor": "range"}
-            self.consumer_heartbeat(one, JOINING, RebalanceTimeoutMs=MEMBER_TIMEOUT_MS, **fields)
+            self.consumer_heartbeat(group, one, JOINING, RebalanceTimeoutMs=MEMBER_TIMEOUT_MS, **fields)
 
     def heartbeat(self, group, member, stale=False, topics=None):
         """`topics`: the new subscription of a member of a consumer group."""
-        if group == CLASSIC:
+        if self.members[member].protocols:
             answer = self.session.ask("Heartbeat", 4, **self.identity(group, member, stale))
             self.session.observe_answer("Heartbeat", "answer", answer)
         else:
             one, names = self.members[member], topics and [self.session.name(topic) for topic in topics]
-            self.consumer_heartbeat(one, one.epoch - stale, RebalanceTimeoutMs=-1, SubscribedTopicNames=names)
+            self.consumer_heartbeat(group, one, one.epoch - stale, RebalanceTimeoutMs=-1, SubscribedTopicNames=names)
 
     def leave(self, group, member, for_a_while=False):
         one = self.members[member]
-        if group == CLASSIC:
+        if one.protocols:
             leaving = [{"MemberId": one.id, "GroupInstanceId": one.instance}]
             answer = self.session.ask("LeaveGroup", 5, GroupId=self.session.name(group), Members=leaving)
             self.session.observe_answer("LeaveGroup", "answer", answer)
         else:
-            self.consumer_heartbeat(one, LEAVING_FOR_A_WHILE if for_a_while else LEAVING, RebalanceTimeoutMs=-1)
+            self.consumer_heartbeat(group, one, LEAVING_FOR_A_WHILE if for_a_while else LEAVING, RebalanceTimeoutMs=-1)
 
     def delete_group(self, group):
         answer = self.session.ask("DeleteGroups", 2, GroupsNames=[self.session.name(group)])
         self.session.observe_answer("DeleteGroups", "answer", answer["Results"][0])
 
-    def consumer_heartbeat(self, one, epoch, **fields):
+    def consumer_heartbeat(self, group, one, epoch, **fields):
         fields |= {"MemberId": one.id, "MemberEpoch": epoch, "InstanceId": one.instance, "TopicPartitions": one.owned}
-        answer = self.session.ask("ConsumerGroupHeartbeat", 1, GroupId=self.session.name(CONSUMER), **fields)
+        answer = self.session.ask("ConsumerGroupHeartbeat", 1, GroupId=self.session.name(group), **fields)
         self.session.observe_answer("ConsumerGroupHeartbeat", "answer", answer)
         if answer["ErrorCode"] == 0 and answer["MemberEpoch"] > 0:
             one.epoch = answer["MemberEpoch"]
@@ -89,18 +100,18 @@ class Groups:
 
     # ---- The classic protocol. Each step ends with no request waiting. ----
 
-    def described(self):
+    def described(self, group):
         """The state, and the instance id of each member."""
-        found = self.session.ask("DescribeGroups", 6, Groups=[self.session.name(CLASSIC)])["Groups"][0]
+        found = self.session.ask("DescribeGroups", 6, Groups=[self.session.name(group)])["Groups"][0]
         return found["GroupState"], {one["MemberId"]: one["GroupInstanceId"] for one in found["Members"]}
 
-    def join_group(self, one):
-        topics = b"".join(struct.pack(">h", len(topic)) + topic.encode() for topic in one.topics)
+    def join_group(self, group, one):
+        topics = b"".join(map(encode_name, one.topics))
         subscription = struct.pack(">hi", 0, len(one.topics)) + topics + struct.pack(">i", -1)
         answer = self.session.ask_alone(
             "JoinGroup",
             9,
-            GroupId=self.session.name(CLASSIC),
+            GroupId=self.session.name(group),
             SessionTimeoutMs=MEMBER_TIMEOUT_MS,
             RebalanceTimeoutMs=MEMBER_TIMEOUT_MS,
             MemberId=one.id,
@@ -112,41 +123,43 @@ class Groups:
             one.id, one.epoch = answer["MemberId"], answer["GenerationId"]
             one.protocol = answer["ProtocolName"] or one.protocol
             self.session.aliases[one.id] = one.name
-        return self.join_group(one) if answer["ErrorCode"] == MEMBER_ID_REQUIRED else answer
+        return self.join_group(group, one) if answer["ErrorCode"] == MEMBER_ID_REQUIRED else answer
 
-    def rebalance(self, one):
+    def rebalance(self, group, one):
         """The member joins. If it has to wait for the other one, that joins again, too."""
-        _, before = self.described()
+        _, before = self.described(group)
         is_known = one.id in before
         if not one.id and len(before) >= CLASSIC_MEMBERS_MAX and not (one.instance and one.instance in before.values()):
             return
 
         def is_waiting():
-            state, now = self.described()
+            state, now = self.described(group)
             return state == "PreparingRebalance" and (is_known or now.keys() - before.keys())
 
         with ThreadPoolExecutor() as pool:
-            joins = {one.name: pool.submit(self.join_group, one)}
+            joins = {one.name: pool.submit(self.join_group, group, one)}
             wait(lambda: joins[one.name].done() or is_waiting(), "the join arrives", 0.02)
             if not joins[one.name].done():
-                ids = self.described()[1].keys() - {one.id}
+                ids = self.described(group)[1].keys() - {one.id}
                 others = [other for other in self.members.values() if other.id in ids]
-                joins |= {other.name: pool.submit(self.join_group, other) for other in others}
+                joins |= {other.name: pool.submit(self.join_group, group, other) for other in others}
         for name, join in joins.items():
             self.session.observe_answer("JoinGroup", name, join.result())
             if join.result()["Members"]:
-                self.leader = name
+                self.leaders[group] = name
 
     def sync(self, group, member, stale=False):
         """A follower has to wait for the leader, so that syncs, too."""
         step = self.session.step
-        shares = [{"MemberId": one, "Assignment": f"{one} at {step}".encode()} for one in self.described()[1]]
+        readable = first_partitions(self.members[member].topics) if group == MIXED else None
+        ids = self.described(group)[1]
+        shares = [{"MemberId": one, "Assignment": readable or f"{one} at {step}".encode()} for one in ids]
 
         def sync_group(name):
             fields = {"ProtocolType": "consumer", "ProtocolName": self.members[name].protocol, "Assignments": shares}
             fields |= self.identity(group, name, stale and name == member)
             return self.session.ask_alone("SyncGroup", 5, **fields)
 
-        names = list(dict.fromkeys([member, self.leader or member]))
+        names = list(dict.fromkeys([member, self.leaders.get(group, member)]))
         for name, answer in zip(names, for_each(sync_group, names), strict=True):
             self.session.observe_answer("SyncGroup", name, answer)

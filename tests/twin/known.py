@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from twin.compare import Difference
+from twin.groups import MIXED
 
 OUT_OF_ORDER_SEQUENCE = 45
 
@@ -30,6 +31,22 @@ def is_stable_offset_below_start(difference):
     return (is_latest or is_stable) and 0 <= difference.theirs < difference.ours == difference.our_fields["log_start"]
 
 
+def is_assignment_after_downgrade(difference):
+    def without_assignments(members):
+        return [member | {"MemberAssignment": None} for member in members]
+
+    return (
+        (difference.kind, difference.subject, difference.field) == ("DescribeGroups", MIXED, "Members")
+        and difference.their_fields["GroupState"] in ("PreparingRebalance", "CompletingRebalance")
+        and without_assignments(difference.ours) == without_assignments(difference.theirs)
+    )
+
+
+def is_topic_id_in_transaction(difference):
+    is_missing = (difference.kind, difference.field, difference.theirs) == ("OffsetCommit record", "topicId", None)
+    return is_missing and "transactional" in difference.their_fields["flags"]
+
+
 KNOWN = (
     Known(
         "a retry of an older batch after a restart",
@@ -43,6 +60,18 @@ KNOWN = (
         "If the log starts inside a batch and an older transaction is open, Apache Kafka's last stable offset is that "
         "batch's first. A consumer that begins there is out of range. kraftlab's broker answers with the log's start.",
         is_stable_offset_below_start,
+    ),
+    Known(
+        "a member's assignment between a downgrade and the next rebalance",
+        "Apache Kafka gives each member of a downgraded group its target assignment, which may have partitions that "
+        "another member still reads. kraftlab's broker gives each member the partitions that it owns.",
+        is_assignment_after_downgrade,
+    ),
+    Known(
+        "the topic's id in an offset of a transaction",
+        "TxnOffsetCommit names topics, and Apache Kafka stores no id for them. kraftlab's broker looks the id up, as "
+        "both do for OffsetCommit, so that a new topic of that name does not inherit the offset.",
+        is_topic_id_in_transaction,
     ),
 )
 

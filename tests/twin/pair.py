@@ -5,6 +5,7 @@ import threading
 import time
 
 from support import nodes
+from twin import records
 from twin.compare import differences
 from twin.history import DAY_MS, HOUR_MS, MEMBER_TIMEOUT_MS, PLAY_MS_MAX
 from twin.parallel import for_each, in_parallel
@@ -34,14 +35,15 @@ SETTINGS = {
     "group.consumer.session.timeout.ms": MEMBER_TIMEOUT_MS,
     "group.consumer.max.session.timeout.ms": MEMBER_TIMEOUT_MS,
     "group.consumer.assignment.interval.ms": 0,
+    "group.consumer.max.assignment.interval.ms": MEMBER_TIMEOUT_MS,
     # After a crash, Apache Kafka waits this long. A broker that stalls this long gets new leader epochs.
     "broker.session.timeout.ms": 12_000,
     "broker.heartbeat.interval.ms": 500,
     # Less work.
     "log.cleaner.dedupe.buffer.size": 2 << 20,
     "log.index.size.max.bytes": 1 << 16,
-    "offsets.topic.num.partitions": 2,
-    "transaction.state.log.num.partitions": 2,
+    "offsets.topic.num.partitions": records.PARTITIONS,
+    "transaction.state.log.num.partitions": records.PARTITIONS,
     "controller.quorum.append.linger.ms": 1,
     "auto.create.topics.enable": "false",
 }

@@ -31,7 +31,7 @@ def test_the_seeds_of_ci_reach_every_action_and_codec():
     steps = [one for seed in SEEDS for one in generate(seed).steps]
     actions = "create alter add_partitions clean retain delete_records restart look pause"
     actions += " init bump produce retry commit_offset end fetch delete_topic disconnect tool"
-    actions += " start_member join sync heartbeat leave delete_group"
+    actions += " start_member join sync heartbeat leave delete_group set_interval"
     assert {one.action for one in steps} == set(actions.split())
     assert {one.arguments.get("codec") for one in steps} == {None, "none", "gzip", "snappy", "lz4", "zstd"}
 
@@ -120,6 +120,26 @@ def test_the_list_excuses_no_more_than_it_names(subject, ours, theirs, listed):
 def test_the_list_excuses_only_a_stable_offset_below_the_start(ours, theirs, listed):
     answers = ({(0, "Fetch", "a-0"): {"last_stable": one, "log_start": 30}} for one in (ours, theirs))
     [found] = differences(*answers)
+    assert (known.entry_for(found) is not None) == listed
+
+
+@pytest.mark.parametrize(
+    ("state", "member", "listed"),
+    [("PreparingRebalance", "mc", True), ("Stable", "mc", False), ("PreparingRebalance", "other", False)],
+)
+def test_the_list_excuses_only_the_assignment_of_a_downgraded_group(state, member, listed):
+    members = ({"MemberId": "mc", "MemberAssignment": ""}, {"MemberId": member, "MemberAssignment": "a0"})
+    [found] = differences(*({(0, "DescribeGroups", "m"): {"GroupState": state, "Members": [one]}} for one in members))
+    assert (known.entry_for(found) is not None) == listed
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs", "flags", "listed"),
+    [("a", None, ["transactional"], True), ("a", None, [], False), (None, "a", ["transactional"], False)],
+)
+def test_the_list_excuses_only_the_topic_id_of_a_transaction(ours, theirs, flags, listed):
+    records = ({(0, "OffsetCommit record", "g a 0"): {"topicId": one, "flags": flags}} for one in (ours, theirs))
+    [found] = differences(*records)
     assert (known.entry_for(found) is not None) == listed
 
 

@@ -3,7 +3,7 @@
 import contextlib
 import time
 
-from twin import closing, fetching, observe, tools
+from twin import closing, fetching, observe, records, tools
 from twin.compare import differences
 from twin.groups import Groups
 from twin.producers import Producers
@@ -129,6 +129,7 @@ class Player:
         self.observe_effects()
         for topic, partitions in self.topics.partitions.items():
             observe.observe_topic(self.session, topic, partitions)
+        records.observe_records(self.session)
 
     def fetch(self, **parameters):
         fetching.fetch(self.session, **parameters)

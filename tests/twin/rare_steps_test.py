@@ -6,13 +6,14 @@ import time
 import pytest
 
 from twin import tools
-from twin.history import History, Record, step
+from twin.history import MEMBER_TIMEOUT_MS, History, Record, step
 from twin.pair import SETTINGS, SHORT_TIMEOUTS_MS, START_S_MAX, Pair
 from twin.player import Player
 from twin.session import Session
 from twin.stored import check
 
 K0 = {"group": "k", "member": "k0"}
+OLD, NEW, NEWER = ({"group": "m", "member": name} for name in ("old", "new", "newer"))
 
 
 def create(topic, **settings):
@@ -26,6 +27,10 @@ def produce(topic, *records, **options):
 def aborted(topic, *records):
     begin = step("init", producer="t", transactional_id="y", protocol="v1")
     return [begin, *(produce(topic, one, producer="t") for one in records), step("end", producer="t", commit=False)]
+
+
+def rejoin():
+    return [step("join", **OLD, topics=["a"]), step("sync", **OLD)]
 
 
 HISTORIES = {
@@ -79,6 +84,29 @@ HISTORIES = {
             line=f"kafka-console-consumer {tools.READ} --bootstrap-server BROKER --group @v --from-beginning",
             files={},
         ),
+    ],
+    "a classic member of a mixed group waits for an assignment that is held back": [
+        step("create", topic="a", partitions=3, settings={}),
+        step("set_interval", group="m", ms=MEMBER_TIMEOUT_MS),
+        step("start_member", member="old", protocols=("range",)),
+        *rejoin(),
+        step("commit_offset", **OLD, topic="a", partition=0, offset=1),
+        step("look"),
+        step("start_member", member="new"),
+        step("join", **NEW, topics=["a"]),
+        *rejoin(),
+        step("start_member", member="newer"),
+        step("join", **NEWER, topics=["a"]),
+        step("heartbeat", **OLD),
+        *rejoin(),
+        step("look"),
+        step("set_interval", group="m", ms=0),
+        step("heartbeat", **NEWER),
+        step("heartbeat", **OLD),
+        *rejoin(),
+        step("leave", **NEW),
+        step("leave", **NEWER),
+        *rejoin(),
     ],
 }
 

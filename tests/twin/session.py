@@ -123,7 +123,7 @@ class Session:
 
     def name(self, short):
         """Of a topic, group or transactional id on the broker, which other histories use, too."""
-        return self.prefix + short
+        return short if short.startswith("__") else self.prefix + short
 
     def producer(self, producer_id):
         return self.producer_names.setdefault(producer_id, f"P{len(self.producer_names) - 1}")

@@ -12,7 +12,7 @@ from twin.batches import HEADER
 from twin.log_files import LogFiles
 from twin.session import EARLIEST, LATEST, wait
 
-TOPIC, CLIENT_METRICS = 2, 16
+TOPIC, CLIENT_METRICS, GROUP = 2, 16, 32
 OWN_SOURCES = (1, 7)  # of a setting of these two kinds of resources
 SET, DELETE = 0, 1
 
@@ -62,6 +62,11 @@ class Topics:
         ]
         resource = {"ResourceType": kind, "ResourceName": self.session.name(topic), "Configs": configs}
         return self.session.ask("IncrementalAlterConfigs", 1, Resources=[resource])["Responses"][0]
+
+    def set_interval(self, group, ms):
+        """The group computes no new assignment until its last one is that old."""
+        result = self.send_settings(group, {"consumer.assignment.interval.ms": ms}, GROUP)
+        self.observe_change("IncrementalAlterConfigs", result)
 
     def wait_until_applied(self):
         """A broker describes a change a moment before its logs and groups have it, but takes changes in order. So
