@@ -6,7 +6,11 @@
 #include <array>
 #include <utility>
 
+#include "broker/base/cleanup_client.h"
 #include "broker/base/types.h"
+#include "protocol/api/02_list_offsets.h"
+#include "protocol/api/08_offset_commit.h"
+#include "protocol/api/10_find_coordinator.h"
 #include "protocol/api/19_create_topics.h"
 #include "protocol/api/20_delete_topics.h"
 #include "protocol/api/34_alter_replica_log_dirs.h"
@@ -65,6 +69,33 @@ void SimAdmin::create(const TopicPlan& plan) {
       });
 }
 
+// FindCoordinator creates __consumer_offsets.
+void SimAdmin::preserve_group(const std::string& group, const std::function<void()>& then) {
+  const auto on_commit = [=, this](const Result<OffsetCommitResponse>& answer) {
+    if (answer && holds_error(*answer, ErrorCode::None)) {
+      return then();
+    }
+    after(retry_ms, [=, this] { preserve_group(group, then); });
+  };
+  FindCoordinatorRequest find;
+  find.coordinator_keys = {group};
+  ask<FindCoordinatorRequest, FindCoordinatorResponse>(
+      some_broker(), find,
+      [=, this](const Result<FindCoordinatorResponse>& answer) {
+        if (!answer || answer->coordinators.at(0).error_code != 0) {
+          return on_commit(fail(ErrorCode::CoordinatorNotAvailable));
+        }
+        OffsetCommitRequest request;
+        request.group_id = group;
+        request.generation_id_or_member_epoch = -1;
+        request.topics.push_back({std::string(compacted_topic), {}, {{0, 0, -1, ""}}});
+        ask<OffsetCommitRequest, OffsetCommitResponse>(answer->coordinators[0].node_id, request,
+                                                       on_commit, "groups", request_timeout_ms,
+                                                       last_commit_version_with_names);
+      },
+      "groups");
+}
+
 void SimAdmin::meddle(int64_t pause_ms_max) {
   refresh([this] {
     if (!stopped_) {
@@ -81,6 +112,9 @@ void SimAdmin::meddle(int64_t pause_ms_max) {
 void SimAdmin::keep_configuring() {
   if (!stopped_) {
     configure();
+    if (world_.one_in(4)) {
+      ask_for_cleanup();
+    }
     after(world_.between(50, 1'500), [this] { keep_configuring(); });
   }
 }
@@ -219,10 +253,30 @@ void SimAdmin::elect() {
                                                  [](const Result<ElectLeadersResponse>&) {});
 }
 
+// For this client id, the leader checks the partition's retention and compaction at once.
+void SimAdmin::ask_for_cleanup() {
+  const std::string name(world_.one_in(4) ? offsets_topic : compacted_topic);
+  const PartitionView* view = partition(name, 0);
+  if (view == nullptr) {
+    return;
+  }
+  constexpr int64_t earliest = -2;
+  const ListOffsetsRequest request{.replica_id = -1, .topics = {{name, {{0, -1, earliest}}}}};
+  const RequestHeader header{static_cast<int16_t>(ApiKey::ListOffsets),
+                             ListOffsetsRequest::max_version, 0, std::string(cleanup_client_id)};
+  Writer frame;
+  encode_request_frame(header, request, frame).value();
+  send_frame(view->leader, frame.take());
+  if (!has_cleaner_ && name == compacted_topic) {
+    world_.reach(Situation::CleanupWithoutCleaner);
+  }
+}
+
 void SimAdmin::configure() {
   const AdminSetting& setting =
       admin_settings()[world_.random().below(admin_settings().size())];
-  if (keeps_moving_ && setting.name.starts_with("replica.alter.log.dirs")) {
+  if ((keeps_moving_ && setting.name.starts_with("replica.alter.log.dirs")) ||
+      (!has_cleaner_ && setting.name == "cleanup.policy")) {
     return;
   }
   const int32_t broker = some_broker();

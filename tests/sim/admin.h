@@ -28,9 +28,13 @@ class SimAdmin final : public SimClient {
            std::vector<TopicPlan> plans);
 
   void start();
+  // Commits an offset for the group, which then never expires and keeps its epochs.
+  void preserve_group(const std::string& group, const std::function<void()>& then);
   void meddle(int64_t pause_ms_max);  // from now on something is changed every so often
   void keep_moving();                 // and many times a second a replica changes its directory
   void keep_configuring();            // and about once a second a setting changes
+  // The compacted topic has a short retention, which only its policy and the absent cleaner hold back.
+  void expect_no_cleaner() { has_cleaner_ = false; }
   void stop();                        // lifts the throttles
   bool topics_are_there() const { return there_.size() == plans_.size(); }
 
@@ -45,6 +49,7 @@ class SimAdmin final : public SimClient {
   void elect();
   void move_leader();
   void move_directory();
+  void ask_for_cleanup();
   void configure();
   void alter(int32_t broker, IncrementalAlterConfigsRequest::AlterConfigsResource resource,
              std::function<void()> on_failure);
@@ -55,6 +60,7 @@ class SimAdmin final : public SimClient {
   std::vector<std::string> short_lived_;
   int last_topic_ = 0;
   bool keeps_moving_ = false;
+  bool has_cleaner_ = true;
   bool stopped_ = false;
 };
 

@@ -53,6 +53,9 @@ void Checker::after_event(SimMachine& machine) {
   }
   machine.node->replicas().for_each(
       [&](Partition& partition) { check_partition(machine, partition); });
+  if (machine.is_broker && machine.node->is_serving()) {
+    note_refusals(*machine.node);
+  }
   transactions_.settle();
 }
 
@@ -166,6 +169,10 @@ void Checker::check_log(SimMachine& machine, Partition& partition, Seen& seen) {
       seen.batches.push_back(id_of(batch));
       at = batch.next_offset();
     });
+    if (partition.is_leader() && seen.leading_epoch == partition.leader_epoch() &&
+        partition.topic().name == offsets_topic) {
+      check_group_records(machine, partition, *bytes);
+    }
   }
 }
 

@@ -16,7 +16,9 @@
 //               no gaps; the copy of a replica that moves has the replica's batches; the whole ISR
 //               has what a leader commits; a follower that is proposed for the ISR has just fetched
 //   compaction  a committed read of each replica gives each key's true value; a log loses no
-//               records after compaction was turned off
+//               records after compaction was turned off, or while the cleaner is off
+//   groups      a coordinator removes no member that sends heartbeats, and no offset that nobody has
+//               deleted; an offset names its topic's id, and does not outlive that topic
 //   progress    with enough replicas in sync, the high watermark reaches their smallest log end; a
 //               group coordinator answers reads, also below min.insync.replicas
 //   clients     what acks=all acknowledged, what a consumer was given, and an offset whose commit
@@ -37,10 +39,12 @@
 #include <vector>
 
 #include "broker/base/types.h"
+#include "broker/core/group/records.h"
 #include "broker/core/raft/raft.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/history.h"
 #include "tests/sim/keyed_history.h"
+#include "tests/sim/session_history.h"
 #include "tests/sim/transaction_checker.h"
 
 namespace kafka {
@@ -68,8 +72,14 @@ class Checker {
   void on_offset_committed(const std::string& group, const std::string& topic, int32_t partition,
                            int64_t offset) const;
 
+  SessionHistory& sessions() { return sessions_; }
+  // An administrator is about to delete these groups with their offsets.
+  void expect_deletion(const std::set<std::string>& groups) { deleted_groups_ = groups; }
+
   // When all is calm: every coordinator is what a replay of its log gives.
   void check_coordinators(Cluster& cluster) const;
+  // Whether every offset that a coordinator has belongs to a topic that exists.
+  bool do_offsets_have_topics(std::string& why) const;
 
   // Of the newest epoch in which somebody led it; -1: nobody did.
   int32_t last_leader_of(const TopicIdPartition& partition) const;
@@ -205,9 +215,15 @@ class Checker {
   void commit(SimMachine& machine, Partition& partition, Truth& truth);
   void check_sequence(SimMachine& machine, Partition& leader, const BatchView& batch,
                       Truth& truth) const;
-  void note_offsets(const BatchView& batch);
   void compare(SimMachine& machine, Partition& partition, const Truth& truth, int64_t from,
                int64_t to) const;
+  // checker_groups.cc
+  void note_offsets(const BatchView& batch);
+  void check_group_records(SimMachine& machine, Partition& leader, const Bytes& appended);
+  void check_offset_record(SimMachine& machine, Partition& leader, const BatchView& batch,
+                           const OffsetRecord& record) const;
+  void note_refusals(Node& broker);
+  void note_loaded_groups(SimMachine& machine, const Partition& leader);
   // checker_progress.cc
   static size_t needed_in_sync(const Partition& partition);
   void check_laggards(SimMachine& machine, Partition& partition, Seen& seen);
@@ -237,6 +253,8 @@ class Checker {
   std::map<std::pair<Machine, TopicIdPartition>, Seen> seen_;
   // Of group, topic and partition: what the log of the offsets has ever held.
   std::map<std::tuple<std::string, std::string, int32_t>, std::set<int64_t>> offsets_;
+  std::set<std::string> deleted_groups_;
+  SessionHistory sessions_{world_};
   TransactionChecker transactions_;
   int64_t committed_batches_ = 0;
 };

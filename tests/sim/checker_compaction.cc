@@ -108,6 +108,10 @@ void Checker::check_compacted(SimMachine& machine, Partition& partition, SeenLog
     broken("compaction ends when it is turned off", machine, partition,
            fmt::format("{} bytes became {}", before.bytes, seen.bytes));
   }
+  if (is_same_log && machine.properties.contains("log.cleaner.enable")) {
+    broken("a compacted log loses nothing while the cleaner is off", machine, partition,
+           fmt::format("{} bytes became {}", before.bytes, seen.bytes));
+  }
   check_values(machine, partition, truth);
 }
 

@@ -109,6 +109,7 @@ void Checker::check_group_reads(SimMachine& machine, Partition& partition, Seen&
   const ErrorCode error = read_a_group(groups, partition, groups.partition_count());
   if (error == ErrorCode::None) {
     seen.answering_epoch = partition.leader_epoch();
+    note_loaded_groups(machine, partition);
   }
   const bool refuses =
       error != ErrorCode::None && !machine.had_disk_fault && (is_committed || is_below_min_isr);

@@ -4,12 +4,15 @@
 
 #include <utility>
 
+#include "broker/core/coordinator/partition_of_key.h"
+
 namespace kafka::sim {
 
 SimClient::SimClient(World& world, Wire& wire, Machine machine, std::string name,
                      std::vector<int32_t> brokers)
     : world_(world),
       name_(std::move(name)),
+      machine_(machine),
       brokers_(std::move(brokers)),
       host_(world, wire, machine, world.begin_life(name_), files_, clocks_, 1000),
       now_ms_(host_.now_ms()),
@@ -31,6 +34,20 @@ int32_t SimClient::some_broker() {
   std::vector<int32_t> left = brokers_;
   std::erase_if(left, [this](int32_t id) { return host_.loop().wire().is_lost(id); });
   return left[world_.random().below(left.size())];
+}
+
+int32_t SimClient::coordinator_of(std::string_view internal_topic, std::string_view key) {
+  const TopicView* view = topic(internal_topic);
+  const auto count = static_cast<int32_t>(view == nullptr ? 0 : view->partitions.size());
+  const PartitionView* led =
+      count == 0 ? nullptr : partition(internal_topic, partition_of_key(key, count));
+  return led == nullptr ? some_broker() : led->leader;
+}
+
+void SimClient::send_frame(int32_t broker, Bytes frame) {
+  Wire& wire = host_.loop().wire();
+  wire.connect_ghost(machine_, wire.machine_of(broker), 9092, std::move(frame),
+                     request_timeout_ms * 1000);
 }
 
 void SimClient::refresh(std::function<void()> then) {

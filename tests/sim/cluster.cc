@@ -193,6 +193,7 @@ void Cluster::start(int32_t id) {
                                         machine.clocks, settings_.sync_us_max);
   machine.loop = static_cast<SimLoop*>(&host->loop());
   auto config = parse_broker_config(machine.properties);
+  config->config.coordinator_bytes_max = settings_.coordinator_bytes_max;
   try {
     Result<std::unique_ptr<Node>> node = Node::start(std::move(config->config), std::move(host));
     if (!node) {

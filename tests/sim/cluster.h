@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,7 @@ struct ClusterSettings {
   bool nodes_differ = false;      // in listeners, directories and settings
   // At the start. The cluster begins with a later one if its directories or voters need that.
   int16_t metadata_level = metadata_version::latest;
+  std::optional<size_t> coordinator_bytes_max = {};  // replaces the limit of each coordinator
 };
 
 struct SimMachine {

@@ -7,14 +7,15 @@ namespace kafka::sim {
 
 SimConsumerGroup::SimConsumerGroup(const Place& place, std::string topic, int32_t partitions,
                                    Random& draw, bool is_replayed)
-    : partitions_(partitions), history_(place.world, consumer_session_timeout_ms) {
+    : partitions_(partitions), history_(place.world, member_session_timeout_ms) {
   if (is_replayed) {
     history_.expect_replays();
   }
   const int64_t count = draw_between(draw, 1, 3);
   for (int i = 0; i < count; ++i) {
     members_.push_back(std::make_unique<SimConsumerMember>(
-        place.world, place.wire, place.next_machine(), i, name, topic, place.brokers, history_));
+        place.world, place.wire, place.next_machine(), i, name, topic, place.brokers, history_,
+        place.sessions));
   }
 }
 

@@ -19,6 +19,7 @@ class SimConsumerGroup {
     Wire& wire;
     std::vector<int32_t> brokers;
     std::function<Machine()> next_machine;  // for each member
+    SessionHistory& sessions;
   };
   SimConsumerGroup(const Place& place, std::string topic, int32_t partitions, Random& draw,
                    bool is_replayed);

@@ -7,13 +7,12 @@
 
 #include "protocol/api/09_offset_fetch.h"
 #include "protocol/api/10_find_coordinator.h"
+#include "tests/sim/plan.h"
 
 namespace kafka::sim {
 
 namespace {
 
-// Longer than a session, so that only silence ends a member.
-constexpr int32_t revocation_timeout_ms = 20'000;
 constexpr int64_t heartbeat_pause_ms = 400;
 constexpr int64_t commit_pause_ms = 300;
 constexpr int heartbeats_per_full_one = 5;
@@ -28,12 +27,14 @@ bool must_join_anew(ErrorCode error) {
 
 SimConsumerMember::SimConsumerMember(World& world, Wire& wire, Machine machine, int number,
                                      std::string group, std::string topic,
-                                     std::vector<int32_t> brokers, OwnershipHistory& history)
+                                     std::vector<int32_t> brokers, OwnershipHistory& history,
+                                     SessionHistory& sessions)
     : SimClient(world, wire, machine, fmt::format("consumer member {}", number),
                 std::move(brokers)),
       group_(std::move(group)),
       topic_name_(std::move(topic)),
-      history_(history) {}
+      history_(history),
+      sessions_(sessions) {}
 
 std::string SimConsumerMember::state() const {
   return fmt::format("{} in epoch {} at coordinator {}: {}, {} partitions", member_id_, epoch_,
@@ -126,7 +127,7 @@ ConsumerGroupHeartbeatRequest SimConsumerMember::heartbeat_request() const {
   request.member_id = member_id_;
   request.member_epoch = epoch_;
   if (says_everything_) {
-    request.rebalance_timeout_ms = revocation_timeout_ms;
+    request.rebalance_timeout_ms = patient_rebalance_timeout_ms;
     request.subscribed_topic_names = {topic_name_};
   }
   request.topic_partitions.emplace();
@@ -157,6 +158,8 @@ void SimConsumerMember::heartbeat(int run) {
         }
         ErrorCode error = answer ? static_cast<ErrorCode>(answer->error_code) : answer.error().code;
         has_lost_a_heartbeat_ = has_lost_a_heartbeat_ || !answer;
+        const SessionHistory::Heartbeat sent{member_id_, coordinator_, sent_us};
+        error == ErrorCode::None ? sessions_.renewed(sent) : sessions_.answered(sent, error);
         // A coordinator that was deposed, and has not heard of it, answers by what it knows.
         if (error == ErrorCode::None && history_.is_deposed(coordinator_)) {
           error = ErrorCode::NotCoordinator;
@@ -330,6 +333,7 @@ void SimConsumerMember::send_commits(const std::string& member_id,
 
 // Or it dies without a word; then its partitions wait until its session is over.
 void SimConsumerMember::leave() {
+  sessions_.leaves(member_id_);
   ++run_;
   if (world_.one_in(2)) {
     ConsumerGroupHeartbeatRequest request;

@@ -3,7 +3,7 @@
 // and says so with its next heartbeat. Sometimes it leaves or dies, and begins anew; sometimes it commits
 // what it has lost, as a process that has not heard.
 //
-// What the members were told must keep the rules of ownership_history.h.
+// What the members were told must keep the rules of ownership_history.h and session_history.h.
 #pragma once
 
 #include <cstdint>
@@ -16,13 +16,15 @@
 #include "protocol/api/68_consumer_group_heartbeat.h"
 #include "tests/sim/client.h"
 #include "tests/sim/ownership_history.h"
+#include "tests/sim/session_history.h"
 
 namespace kafka::sim {
 
 class SimConsumerMember final : public SimClient {
  public:
   SimConsumerMember(World& world, Wire& wire, Machine machine, int number, std::string group,
-                    std::string topic, std::vector<int32_t> brokers, OwnershipHistory& history);
+                    std::string topic, std::vector<int32_t> brokers, OwnershipHistory& history,
+                    SessionHistory& sessions);
 
   void start() { find_coordinator(); }
   void stay() { restless_ = false; }  // no more leaving
@@ -57,6 +59,7 @@ class SimConsumerMember final : public SimClient {
   std::string group_;
   std::string topic_name_;
   OwnershipHistory& history_;
+  SessionHistory& sessions_;
   int32_t coordinator_ = -1;
   std::string member_id_;
   int lives_ = 0;

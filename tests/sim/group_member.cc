@@ -22,11 +22,6 @@ constexpr int32_t rebalance_timeout_ms = 3'000;
 constexpr int64_t heartbeat_ms = 500;
 constexpr int64_t commit_ms = 300;
 
-template <class Response>
-ErrorCode error_of(const Result<Response>& answer) {
-  return answer ? static_cast<ErrorCode>(answer->error_code) : answer.error().code;
-}
-
 }  // namespace
 
 SimGroupMember::SimGroupMember(World& world, Wire& wire, Machine machine, int number,

@@ -99,9 +99,12 @@ ClusterPlan draw_cluster(Random& draw, const std::string& shape, bool power_loss
   p["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "1000";
   p["min.insync.replicas"] = std::to_string(draw_min_insync(draw, power_losses));
   p["group.initial.rebalance.delay.ms"] = "100";
-  p["group.consumer.session.timeout.ms"] = std::to_string(consumer_session_timeout_ms);
+  p["group.consumer.session.timeout.ms"] = std::to_string(member_session_timeout_ms);
   p["group.consumer.min.session.timeout.ms"] = p["group.consumer.session.timeout.ms"];
   p["group.consumer.assignment.interval.ms"] = "300";
+  p["group.share.session.timeout.ms"] = p["group.consumer.session.timeout.ms"];
+  p["group.share.min.session.timeout.ms"] = p["group.share.session.timeout.ms"];
+  p["offsets.retention.check.interval.ms"] = "4000";
   p["group.share.record.lock.duration.ms"] = std::to_string(share_lock_duration_ms);
   p["group.share.min.record.lock.duration.ms"] = p["group.share.record.lock.duration.ms"];
   p["group.share.delivery.count.limit"] = std::to_string(share_delivery_limit);
@@ -143,6 +146,26 @@ ClusterPlan draw_cluster(Random& draw, const std::string& shape, bool power_loss
         static_cast<int16_t>(between(metadata_version::oldest, metadata_version::latest - 1));
   }
   return plan;
+}
+
+void draw_coordinators(Random& draw, ClusterSettings& settings) {
+  ConfigMap& p = settings.properties;
+  if (draw.below(2) == 0) {  // shorter than the clients wait
+    p["offsets.commit.timeout.ms"] = "1000";
+  }
+  if (draw.below(3) == 0) {
+    p["group.consumer.assignment.interval.ms"] = "1500";
+  }
+  if (draw.below(6) == 0) {
+    p["log.cleaner.enable"] = "false";
+  }
+  const uint64_t limit = draw.below(8);
+  if (limit == 0) {
+    p["message.max.bytes"] = std::to_string(draw_between(draw, 8'000, 10'000));
+  } else if (limit == 1) {  // the other clients need up to 40 KB
+    settings.coordinator_bytes_max = draw_between(draw, 50'000, 70'000);
+    p["share.coordinator.state.topic.num.partitions"] = "2";  // so a failover adds to its state
+  }
 }
 
 int32_t draw_min_insync(Random& draw, bool power_losses) {

@@ -11,8 +11,10 @@
 
 namespace kafka::sim {
 
-// Of consumer groups (KIP-848), whose members cannot choose it.
-inline constexpr int32_t consumer_session_timeout_ms = 6'000;
+// Of consumer groups (KIP-848) and share groups, whose members cannot choose it.
+inline constexpr int32_t member_session_timeout_ms = 6'000;
+// Longer than a run, so that only silence ends a member.
+inline constexpr int32_t patient_rebalance_timeout_ms = 300'000;
 inline constexpr int64_t share_lock_duration_ms = 2'000;
 inline constexpr int16_t share_delivery_limit = 5;
 
@@ -34,6 +36,8 @@ int64_t draw_between(Random& draw, int64_t low, int64_t high);
 // `shape` by name; empty: by chance.
 ClusterPlan draw_cluster(Random& draw, const std::string& shape, bool power_losses,
                          bool version_changes);
+// Draws the coordinators' timeouts and limits, and whether the log cleaner runs.
+void draw_coordinators(Random& draw, ClusterSettings& settings);
 // With one replica in sync being enough, acknowledged records may go legitimately: a broker that
 // lost its power is in the ISR until somebody notices, alone if the others leave meanwhile. Two
 // guard each other: who leaves the ISR then stays eligible (KIP-966).

@@ -59,6 +59,12 @@ void need_two_replicas(ClusterSettings& settings) {
   settings.properties["transaction.state.log.min.isr"] = "2";
 }
 
+void use_small_limits(ClusterSettings& settings) {
+  settings.properties.erase("message.max.bytes");
+  settings.properties["min.insync.replicas"] = "1";
+  settings.coordinator_bytes_max = 50'000;
+}
+
 std::vector<Scenario> unpinned_scenarios() {
   using enum FaultKind;
   using enum Situation;
@@ -87,6 +93,14 @@ std::vector<Scenario> unpinned_scenarios() {
       {"compaction-turned-off",
        scripted("two-brokers", {harmless}, slow_down_cleaner),
        {CompactionEndsDuringCleaning},
+       14},
+      {"stalled-write",
+       scripted("two-brokers", {at_second(4, Pause, 1, 10)}, need_two_replicas),
+       {HeartbeatsRefusedForASession},
+       15},
+      {"full-coordinators",
+       scripted("two-brokers", {at_second(9, Stop, 1, 3)}, use_small_limits),
+       {GroupsLoadAboveLimit, GroupLimitRefuses},
        14},
       {"lost-broker", lost_broker, {GroupsLoadBelowMinIsr, MinIsrLoweredForWaitingRecords}},
   };

@@ -100,8 +100,14 @@ void ShareHistory::check_state(int32_t partition, const auto& state) {
 
 void ShareHistory::on_committed_state(const BatchView& batch) {
   const Result<> read = for_each_record(batch.bytes(), [&](const RecordView& record) {
-    std::visit([&](const auto& one) { check_state(one.key.partition, one.value.value()); },
-               ShareStateShard::decode(record.key.value(), record.value).value().value());
+    const auto check = [&](const auto& one) {
+      if (one.key.group_id == share_group_id) {
+        demand(one.value.has_value(), "share state stays", one.key.partition, 0,
+               "and all later ones have lost their state");
+        check_state(one.key.partition, *one.value);
+      }
+    };
+    std::visit(check, ShareStateShard::decode(record.key.value(), record.value).value().value());
   });
   if (!read) {
     throw Violation("what is committed can be read", read.error().message);

@@ -7,6 +7,7 @@
 //   confirmed means stored         a confirmed accept or reject is in the committed log of the coordinator
 //   no record is skipped           a record is finished only by a member or by its last delivery, and the
 //                                  start offset passes only finished records
+//   share state stays              the coordinator writes no tombstone for the group
 //
 // A leader that was replaced and has not heard of it may deliver anything, as in Apache Kafka. So a
 // delivery is judged only if its broker led the partition from the request to the response.
@@ -21,6 +22,8 @@
 #include "tests/sim/world.h"
 
 namespace kafka::sim {
+
+inline constexpr const char* share_group_id = "workers";
 
 class ShareHistory {
  public:

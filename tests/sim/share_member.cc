@@ -11,15 +11,9 @@
 
 namespace kafka::sim {
 
-namespace {
-
-constexpr const char* share_group_id = "workers";
-
-}  // namespace
-
 SimShareMember::SimShareMember(World& world, Wire& wire, Machine machine, int number,
                                std::string topic, const std::vector<int32_t>& brokers,
-                               const Checker& checker, ShareHistory& history)
+                               Checker& checker, ShareHistory& history)
     : SimClient(world, wire, machine, fmt::format("share member {}", number), brokers),
       topic_name_(std::move(topic)),
       checker_(checker),
@@ -57,16 +51,24 @@ void SimShareMember::find_coordinator() {
 void SimShareMember::heartbeat(int32_t coordinator) {
   refresh();
   const bool leaves = restless_ && world_.one_in(25);
+  const SessionHistory::Heartbeat sent{fmt::format("{} life {}", name_, lives_), coordinator,
+                                       world_.now_us()};
+  if (leaves) {
+    checker_.sessions().leaves(sent.member);
+    ++lives_;
+  }
   const ShareGroupHeartbeatRequest request{
-      share_group_id, name_, leaves ? -1 : epoch_, {}, std::vector{topic_name_}};
+      share_group_id, sent.member, leaves ? -1 : epoch_, {}, std::vector{topic_name_}};
   ask<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
       coordinator, request, [=, this](const Result<ShareGroupHeartbeatResponse>& answer) {
         const ErrorCode error = answer ? ErrorCode{answer->error_code} : answer.error().code;
+        checker_.sessions().answered(sent, error);
         if (leaves || error == ErrorCode::FencedMemberEpoch ||
             error == ErrorCode::UnknownMemberId || error == ErrorCode::GroupIdNotFound) {
           epoch_ = 0;
           assigned_.clear();
         } else if (error == ErrorCode::None) {
+          checker_.sessions().renewed(sent);
           epoch_ = answer->member_epoch;
           assigned_.clear();
           for (const auto& of_topic : answer->assignment.value().topic_partitions) {

@@ -19,7 +19,7 @@ namespace kafka::sim {
 class SimShareMember : public SimClient {
  public:
   SimShareMember(World& world, Wire& wire, Machine machine, int number, std::string topic,
-                 const std::vector<int32_t>& brokers, const Checker& checker,
+                 const std::vector<int32_t>& brokers, Checker& checker,
                  ShareHistory& history);
 
   void start();
@@ -46,8 +46,9 @@ class SimShareMember : public SimClient {
   int32_t epoch_if_leader(int32_t broker, int32_t partition) const;
 
   std::string topic_name_;
-  const Checker& checker_;
+  Checker& checker_;
   ShareHistory& history_;
+  int lives_ = 0;  // it has a new member id after each leave
   int32_t epoch_ = 0;
   std::set<int32_t> assigned_;
   std::map<int32_t, Session> sessions_;  // by broker

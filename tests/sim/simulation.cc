@@ -21,6 +21,7 @@
 #include "tests/sim/history.h"
 #include "tests/sim/long_waits.h"
 #include "tests/sim/lost_broker.h"
+#include "tests/sim/optional_clients.h"
 #include "tests/sim/plan.h"
 #include "tests/sim/producer.h"
 #include "tests/sim/share_group.h"
@@ -34,6 +35,9 @@ namespace {
 constexpr int64_t recovery_us_min = 15'000'000;
 constexpr int64_t transaction_timeout_us_max = 5'000'000;
 constexpr int64_t reading_us_min = 2'000'000;  // for the last readers, after the last transaction
+constexpr int64_t session_us = int64_t{member_session_timeout_ms} * 1000;
+constexpr int64_t request_us_max = 60'000'000;  // the longest timeout that a request names
+constexpr Machine first_client_machine = 256;
 
 World* running_world = nullptr;  // for what nodes log and CHECK
 
@@ -67,6 +71,7 @@ class Simulation {
   explicit Simulation(const RunOptions& options)
       : options_(options),
         draw_(options.seed * 0x9e3779b97f4a7c15ULL + 17),
+        coordinator_draw_(options.seed * 0x9e3779b97f4a7c15ULL + 18),
         world_(options.seed, options.trace),
         kinds_(choose_kinds(options, draw_)),
         wire_(world_),
@@ -83,7 +88,7 @@ class Simulation {
 
  private:
   ClusterPlan make_cluster();
-  void make_clients();
+  void make_clients(const ClusterSettings& cluster);
   void make_faults();
   void watch_consumer_group();
   void begin_traffic();
@@ -91,6 +96,7 @@ class Simulation {
   void quieten();
   void read_everything();
   void finish();
+  void await_coordinators();
   bool coordinates(const std::string& group, int32_t broker);
   bool has(FaultKind kind) const { return std::ranges::count(kinds_, kind) > 0; }
   // Or what is as bad: a broker may come back without records that it had acknowledged.
@@ -99,11 +105,12 @@ class Simulation {
            has(FaultKind::ReplaceBroker);
   }
   Machine next_machine() {
-    return machines_.emplace_back(256 + static_cast<int>(machines_.size()));
+    return machines_.emplace_back(first_client_machine + static_cast<int>(machines_.size()));
   }
 
   const RunOptions& options_;
   SeededRandom draw_;  // of the plan; world_.random() is for what happens
+  SeededRandom coordinator_draw_;  // of their settings and optional clients
   int64_t heal_us_ = 0;
   int64_t run_us_ = 0;  // when all must work again
   World world_;
@@ -123,6 +130,7 @@ class Simulation {
   std::unique_ptr<SimTransactions> transactions_;
   std::unique_ptr<SimConsumerGroup> consumer_group_;
   std::unique_ptr<SimShareGroup> share_group_;
+  std::unique_ptr<OptionalClients> optional_clients_;
   std::unique_ptr<FaultInjector> injector_;
   std::vector<Fault> faults_;
   std::string shape_;
@@ -131,6 +139,7 @@ class Simulation {
 ClusterPlan Simulation::make_cluster() {
   ClusterPlan plan =
       draw_cluster(draw_, options_.shape, has_power_losses(), has(FaultKind::ChangeVersion));
+  draw_coordinators(coordinator_draw_, plan.settings);
   if (options_.moves) {
     plan.settings.second_directory = true;
     plan.settings.properties.erase("replica.alter.log.dirs.io.max.bytes.per.second");
@@ -144,13 +153,14 @@ ClusterPlan Simulation::make_cluster() {
   wire_.set_latency(plan.latency_us_min, plan.latency_us_max);
   wire_.set_buffers(plan.buffer_bytes);
   wire_.set_descriptor_limit(plan.descriptor_limit);
+  wire_.keep_abandoned_connections(first_client_machine);
   cluster_ = std::make_unique<Cluster>(world_, wire_, plan.settings);
   checker_.watch(*cluster_);
   cluster_->observer = [this](SimMachine& machine) { checker_.after_event(machine); };
   return plan;
 }
 
-void Simulation::make_clients() {
+void Simulation::make_clients(const ClusterSettings& cluster) {
   const std::vector<int32_t> brokers = cluster_->brokers();
   const int copies = std::min(3, static_cast<int>(brokers.size()));
   const auto drawn = [this](int64_t low, int64_t high) { return draw_between(draw_, low, high); };
@@ -169,7 +179,15 @@ void Simulation::make_clients() {
                     {{"cleanup.policy", "compact"},
                      {"segment.ms", std::to_string(drawn(500, 3'000))},
                      {"delete.retention.ms", std::to_string(drawn(0, 3'000))}}});
+  const bool has_cleaner = !cluster.properties.contains("log.cleaner.enable");
+  if (!has_cleaner) {
+    topics.back().configs["cleanup.policy"] = "compact,delete";
+    topics.back().configs["retention.ms"] = "1000";
+  }
   admin_ = std::make_unique<SimAdmin>(world_, wire_, next_machine(), brokers, topics);
+  if (!has_cleaner) {
+    admin_->expect_no_cleaner();
+  }
   const int64_t count = drawn(2, 4);
   for (int i = 0; i < count; ++i) {
     const TopicPlan& plan = plans_[draw_.below(3) == 0 ? 1 : 0];
@@ -200,11 +218,14 @@ void Simulation::make_clients() {
   transactions_ = std::make_unique<SimTransactions>(
       SimTransactions::Place{world_, wire_, brokers, [this] { return next_machine(); }}, ledger,
       draw_, has(FaultKind::Replay));
-  const SimConsumerGroup::Place place{world_, wire_, brokers, [this] { return next_machine(); }};
+  const SimConsumerGroup::Place place{world_, wire_, brokers, [this] { return next_machine(); },
+                                      checker_.sessions()};
   consumer_group_ =
       std::make_unique<SimConsumerGroup>(place, "orders", 3, draw_, has(FaultKind::Replay));
   share_group_ =
       std::make_unique<SimShareGroup>(place, "orders", checker_, draw_, has(FaultKind::Replay));
+  optional_clients_ =
+      std::make_unique<OptionalClients>(place, cluster, topics, checker_, coordinator_draw_);
 }
 
 void Simulation::make_faults() {
@@ -257,7 +278,7 @@ void Simulation::run() {
   plan.head_start_us > 0 ? start_far_apart(world_, *cluster_, plan) : cluster_->start_all();
   heal_us_ = world_.now_us() + options_.seconds * 750'000;
   run_us_ = heal_us_ + std::max(options_.seconds * 250'000, recovery_us_min);
-  make_clients();
+  make_clients(plan.settings);
   watch_consumer_group();
   TransactionHistory& transactions = transactions_->history();
   transactions.on_read = history_.on_read;
@@ -295,12 +316,12 @@ void Simulation::begin_traffic() {
   for (const auto& client : consumers_) {
     client->start();
   }
-  for (const auto& client : members_) {
-    client->start();
-  }
+  admin_->preserve_group("group",
+                         [this] { std::ranges::for_each(members_, &SimGroupMember::start); });
   transactions_->start();
-  consumer_group_->start();
+  admin_->preserve_group(SimConsumerGroup::name, [this] { consumer_group_->start(); });
   share_group_->start();
+  optional_clients_->start();
   const int64_t pause_ms_max = draw_.below(4) == 0 ? 400 : 3'000;
   world_.at(world_.now_us() + 2'000'000, nobody, [this, pause_ms_max] {
     admin_->meddle(pause_ms_max);
@@ -321,6 +342,7 @@ void Simulation::heal() {
   transactions_->heal();
   consumer_group_->stay();
   share_group_->stay();
+  optional_clients_->heal();
 }
 
 // No new records; what is under way must arrive. A node that lost power just before the faults ended
@@ -388,7 +410,7 @@ void Simulation::finish() {
   });
   // The coordinator may move after the faults. That restarts the session timeout of a dead member.
   world_.await("the consumer group reads all partitions after the faults",
-        run_us_ + int64_t{consumer_session_timeout_ms} * 1000,
+        run_us_ + session_us,
         [this](std::string& why) { return consumer_group_->works_since(heal_us_, why); });
   world_.await("everything can be read after the faults", run_us_, [this](std::string& why) {
     for (const auto& reader : last_readers_) {
@@ -399,7 +421,7 @@ void Simulation::finish() {
     }
     return transactions_->everything_is_read(why);
   });
-  world_.await("the share group finishes every record after the faults", run_us_,
+  world_.await("the share group finishes every record after the faults", run_us_ + session_us,
         [this](std::string& why) {
           return share_group_->has_finished(last_readers_[0]->ends(), why);
         });
@@ -409,7 +431,19 @@ void Simulation::finish() {
       history_.check_complete(partition, end);
     }
   }
+  await_coordinators();
   checker_.check_coordinators(*cluster_);
+}
+
+// A dead member's session may begin again when its group migrates, and when its coordinator moves.
+void Simulation::await_coordinators() {
+  world_.await("each partition of the migrating group has one owner after the faults",
+               run_us_ + 3 * session_us,
+               [this](std::string& why) { return optional_clients_->has_one_owner_each(why); });
+  world_.await("no offset outlives its topic", world_.now_us() + recovery_us_min,
+               [this](std::string& why) { return checker_.do_offsets_have_topics(why); });
+  world_.await("every request on an open connection is answered", world_.now_us() + request_us_max,
+               [this](std::string& why) { return wire_.are_abandoned_requests_answered(why); });
 }
 
 void Simulation::describe(Outcome& outcome) {

@@ -56,8 +56,7 @@ void TransactionChecker::on_committed(const TopicPartition& partition, const Bat
 void TransactionChecker::note(const TransactionRecord& record) {
   const std::string& id = record.transactional_id;
   if (!record.transaction) {
-    transactions_.erase(id);
-    return;
+    throw Violation("an id stays", fmt::format("{:.40} is removed long before it expires", id));
   }
   const Transaction& now = *record.transaction;
   const auto known = transactions_.find(id);

@@ -7,6 +7,7 @@
 //   complete is complete    then every partition of the transaction has its marker
 //   nothing is mixed        a producer's next transaction begins in a partition after the last has ended
 //   told is stored          how a transaction ended is in the log before its producer hears of it
+//   an id stays             no run lasts until an id expires, and no limit removes one
 #pragma once
 
 #include <cstdint>

@@ -205,6 +205,8 @@ void Wire::arrive(int fd) {
     bytes_delivered_ += segment.bytes.size();
     if (!socket->is_ghost) {
       socket->arrived.insert(socket->arrived.end(), segment.bytes.begin(), segment.bytes.end());
+    } else if (socket->is_abandoned) {
+      wake(socket->peer);
     }
   }
   wake(fd);

@@ -12,6 +12,7 @@
 //   frames are replayed              what a machine sent arrives again, over a connection of its
 //                                    own (sent_frames.h)
 //   a client half closes             after its next request. It must still get all its answers
+//   a client gives up on a request   its connection may stay open. The request must still be answered
 //   connections pile up              until a process has no descriptor left
 //
 // The Wire holds all of it; a SimNetwork is one process's view, the system calls that it makes.
@@ -20,6 +21,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <limits>
 #include <map>
 #include <memory>
 #include <string>
@@ -57,6 +59,10 @@ class Wire {
   void connect_ghost(Machine from, Machine to, uint16_t port, Bytes frame, int64_t for_us);
   // Each connection that `from` has in use to `to` ends its sending after its next request.
   void half_close(Machine from, Machine to);
+  // If a client on this machine or a later one closes a connection with unanswered requests, the server
+  // does not hear of it in half of the cases, until it has answered them.
+  void keep_abandoned_connections(Machine first_client) { first_client_ = first_client; }
+  bool are_abandoned_requests_answered(std::string& why);
   void set_descriptor_limit(size_t limit) { descriptor_limit_ = limit; }  // of each process
   size_t descriptor_limit() const { return descriptor_limit_; }
   bool has_descriptor(Life life) { return descriptors_[life] < descriptor_limit_; }
@@ -120,6 +126,7 @@ class Wire {
     size_t taken = 0;
     bool ended = false;     // nothing more will come
     bool is_ghost = false;  // of a replay: nobody reads there
+    bool is_abandoned = false;  // a ghost that closes when its requests are answered
     bool is_client = false;
     bool has_descriptor = false;  // connected or accepted
     bool half_closes = false;     // after its next frame
@@ -145,6 +152,8 @@ class Wire {
   void reset(int fd);
   void take_descriptor(int fd);
   void check_answers(const Socket& closing);
+  int64_t unanswered_requests(const Socket& client);
+  void abandon(Socket& client);
   void wake(int fd);
   bool is_readable(const Socket& socket) const;
   size_t room(const Socket& socket);
@@ -156,6 +165,7 @@ class Wire {
   int64_t high_us_ = 200;
   std::map<int32_t, Machine> moved_nodes_;
   int32_t lost_node_ = -1;
+  Machine first_client_ = std::numeric_limits<Machine>::max();
   std::map<Machine, int64_t> slow_;
   std::map<Link, bool> cuts_;
   std::map<Link, std::vector<std::function<void()>>> held_;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <utility>
 
 #include "tests/sim/sim_host.h"
 #include "tests/sim/wire.h"
@@ -103,6 +104,11 @@ ssize_t Wire::send(int fd, std::span<const uint8_t> bytes) {
       socket.is_half_closed = true;
       put(socket.peer, socket.machine, {Segment::Kind::End, {}});
     }
+    if (const Socket& peer = *find(socket.peer);
+        peer.is_abandoned && peer.sent.whole == socket.sent.whole) {
+      world_.reach(Situation::AbandonedRequestAnswered);
+      world_.at(world_.now_us(), nobody, [this, client = socket.peer] { close(client); });
+    }
   } else if (is_down(to)) {
     down_[to].push_back(fd);
   } else {
@@ -136,6 +142,35 @@ void Wire::check_answers(const Socket& closing) {
   }
 }
 
+// 0 if the connection is not open in both directions.
+int64_t Wire::unanswered_requests(const Socket& client) {
+  const Socket* server = find(client.peer);
+  const bool is_open = client.state == Socket::State::Open && !client.is_half_closed &&
+                       server != nullptr && server->state == Socket::State::Open;
+  return is_open ? client.sent.whole - server->sent.whole : 0;
+}
+
+void Wire::abandon(Socket& client) {
+  descriptors_[client.life] -= std::exchange(client.has_descriptor, false) ? 1 : 0;
+  client.life = nobody;
+  client.is_ghost = client.is_abandoned = true;
+  client.arrived.clear();
+  client.taken = 0;
+  wake(client.peer);
+}
+
+bool Wire::are_abandoned_requests_answered(std::string& why) {
+  for (const auto& socket : sockets_) {
+    if (socket && socket->is_abandoned && unanswered_requests(*socket) > 0) {
+      why = fmt::format("machine {} has answered {} of {} requests from {}:{}", socket->peer_machine,
+                        find(socket->peer)->sent.whole, socket->sent.whole,
+                        address_of(socket->machine), socket->port);
+      return false;
+    }
+  }
+  return true;
+}
+
 void Wire::close(int fd) {
   Socket* socket = find(fd);
   if (socket == nullptr) {
@@ -149,6 +184,11 @@ void Wire::close(int fd) {
       close(waiting);
     }
     return;
+  }
+  if (socket->machine >= first_client_ && !socket->is_ghost && unanswered_requests(*socket) > 0 &&
+      world_.one_in(2)) {
+    world_.trace(fmt::format("gives up on a request, and leaves port {} open", socket->port));
+    return abandon(*socket);
   }
   const int peer = socket->peer;
   const Machine from = socket->machine;
