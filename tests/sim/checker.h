@@ -151,6 +151,9 @@ class Checker {
     int64_t since_us = 0;
     int64_t inputs_before = 0;
     int64_t events = 0;
+    int64_t last_event_us = -1;
+    int64_t last_inputs = 0;
+    int64_t follow_ups = 0;  // further events at that time, without an input
   };
   // A node's quorum state after its last event.
   struct SeenQuorum {

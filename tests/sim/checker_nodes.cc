@@ -18,6 +18,7 @@ namespace {
 constexpr int64_t period_us = 1'000'000;
 // A deadline that stays in the past causes 1,000 in a period.
 constexpr int64_t idle_wakeups_max = 400;
+constexpr int64_t follow_ups_max = 200;
 
 // What the directory of the metadata log holds.
 struct MetadataSizes {
@@ -54,7 +55,8 @@ MetadataSizes measure_metadata(const SimFiles& files, const std::string& directo
 }  // namespace
 
 // Each input from a socket or the disk may cause a wake-up, such as the timeout of a request. The
-// wake-ups beyond these are those of an idle node.
+// wake-ups beyond these are those of an idle node. Work that an event posts needs no wake-up of its
+// own, unless it never ends: a failed connection posts one event for each call that waits for it.
 void Checker::check_node(SimMachine& machine, SeenNode& seen) {
   Period& period = seen.period;
   if (world_.now_us() - period.since_us >= period_us) {
@@ -62,7 +64,15 @@ void Checker::check_node(SimMachine& machine, SeenNode& seen) {
     check_metadata_size(machine, seen.snapshots);
   }
   const int64_t inputs = machine.loop->inputs() - period.inputs_before;
-  const int64_t wakeups = ++period.events - inputs;
+  const bool is_same_time = std::exchange(period.last_event_us, world_.now_us()) == world_.now_us();
+  const bool has_input = std::exchange(period.last_inputs, inputs) != inputs;
+  if (!is_same_time) {
+    period.follow_ups = 0;
+  }
+  if (!is_same_time || has_input || ++period.follow_ups > follow_ups_max) {
+    ++period.events;
+  }
+  const int64_t wakeups = period.events - inputs;
   if (wakeups > inputs + idle_wakeups_max) {
     throw Violation("an idle node does not keep waking up",
                     fmt::format("node {} woke up {} times in {} ms, and had {} inputs", machine.id,
