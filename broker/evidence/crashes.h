@@ -36,6 +36,7 @@
 //
 // A crash may undo what the program did after the error, so then the step is rejected again. A copy
 // in the topic would hide it, so outside a transaction only a Produce with a new value is rejected.
+// Its next tries fail even if another program has stored that value meanwhile.
 //
 // Most clients send the batches of all partitions in one request. If all of them fail, a program that
 // checks only its last result still notices the error. So an error `in one partition` rejects one batch,
@@ -130,6 +131,7 @@ class ProgramFaults {
   std::map<const Fault*, Progress> progress_;
   std::map<std::string, int64_t> records_;  // by topic
   Values handled_;
+  std::map<int64_t, Values> rejected_;     // by program
   std::set<int64_t> transactional_;        // programs
   std::map<uint64_t, int32_t> groups_;     // of processes, by connection
   std::map<int64_t, FiredFault> crashed_;  // by program

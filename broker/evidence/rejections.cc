@@ -148,15 +148,14 @@ std::optional<Rejection> ProgramFaults::rejection_of(uint64_t connection,
     }
   }
   Values values = values_in(request);
-  const bool is_copy = !values.empty() && std::ranges::includes(handled_, values);
+  const bool is_copy = !values.empty() && std::ranges::includes(handled_, values) &&
+                       !std::ranges::includes(rejected_[program_of(connection)], values);
   for (const Fault& fault : plan_.faults()) {
     if (!rejection && fault.action == FaultAction::Reject && !is_copy) {
       rejection = reject_step(fault, program_of(connection), request);
     }
   }
-  if (!rejection) {
-    handled_.merge(values);
-  }
+  (rejection ? rejected_[program_of(connection)] : handled_).merge(values);
   return rejection;
 }
 

@@ -326,6 +326,16 @@ TEST(Rejections, TimesCountsTheTriesOfOneStart) {
   EXPECT_FALSE(FaultPlan::parse("reject after 5 ms"));
 }
 
+TEST(Rejections, TriesContinueAfterAnotherProgramHasStoredTheValue) {
+  const FaultPlan plan = plan_of("reject writing out times 2");
+  ProgramFaults faults(plan);
+  const Sent output(produce("out", 1), 7);
+  EXPECT_TRUE(faults.rejection_of(1, output));
+  EXPECT_FALSE(faults.rejection_of(2, output));
+  EXPECT_TRUE(faults.rejection_of(1, output));
+  EXPECT_FALSE(faults.rejection_of(1, output));
+}
+
 TEST(Rejections, TriesSurviveANewProducerButNotANewMemberWithTransactions) {
   const FaultPlan plan = plan_of("reject writing out times 12");
   ProgramFaults faults(plan);
