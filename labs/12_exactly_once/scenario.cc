@@ -78,8 +78,8 @@ RunData data_of(uint64_t seed, int version) {
   data.broker = with_session_timeout(2'000);
   if (version >= 4) {
     data.faults.push_back(fmt::format(
-        "reject WORKER=invoice reading orders writing invoices from record {} of orders",
-        data.list("orders").size() + 1));
+        "reject WORKER=invoice reading orders writing invoices from record {} of orders{}",
+        data.list("orders").size() + 1, version >= 6 ? rejection_options(0) : ""));
     data.broker["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "500";
   }
   if (version >= 5) {
@@ -94,7 +94,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 5);
+  return data_of(seed, 6);
 }
 
 const ProducerInit* successor_with_new_id(const Model& model, const Transaction& transaction) {

@@ -2,7 +2,7 @@
 //
 // The first worker is suspended inside a transaction and replaced. Both workers crash at every
 // boundary of their cycle: the second meanwhile, the first when more orders come. Then each step of
-// the first is also rejected once. An aborted order precedes the later ones.
+// the first is also rejected. An aborted order precedes the later ones.
 #pragma once
 
 #include <cstdint>

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "labs/13_two_brokers/overtaking.h"
 #include "labs/grader/model/action.h"
 #include "labs/grader/model/durations.h"
 #include "labs/grader/model/replica_view.h"
@@ -32,9 +33,9 @@ constexpr const char* min_isr_name = "min.insync.replicas";
 constexpr int64_t outage_us_min = timer_pause_us;
 constexpr const char* question_name = "writes_with_one_broker";
 
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "13", .seed = seed};
+  RunData data{.lab = "13", .seed = seed, .lab_version = std::max(version, 1)};
   for (const char* part : {"morning", "afternoon"}) {
     const uint64_t count = make.number(12, 20);
     for (uint64_t i = 0; i < count; ++i) {
@@ -49,6 +50,10 @@ RunData make_data(uint64_t seed) {
       {"replica.fetch.backoff.ms", "100"},     {"broker.session.timeout.ms", "2000"},
       {"broker.heartbeat.interval.ms", "300"}, {"offsets.topic.replication.factor", "1"}};
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
 }
 
 SteppedTopic payments(const Model& model) {
@@ -297,7 +302,12 @@ Finding all_arrive_at_last(const Model& model) {
       msg("in the end, all payments of the morning and the afternoon are acknowledged");
   Finding finding = check_steps(model, payments(model), expected);
   if (finding.outcome != Outcome::Fail) {
-    return find_deed<action::RestartNode>(model) != nullptr ? finding : not_reached(expected);
+    if (find_deed<action::RestartNode>(model) == nullptr) {
+      return not_reached(expected);
+    }
+    return model.run.lab_version < 2
+               ? finding
+               : overtaken_payment(model, topic_name, "afternoon").value_or(finding);
   }
   finding.fault = death_line(model);
   return model.end && !finding.final && waits_for_cluster(model) ? not_reached(expected) : finding;
@@ -371,7 +381,12 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode two_brokers_lab() {
-  return {.id = "13", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 20};
+  return {.id = "13",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .cue = cue,
+          .idle_limit_s = 20,
+          .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "labs/grader/model/action.h"
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/model/table_view.h"
 #include "labs/grader/verdict/check.h"
@@ -231,9 +232,10 @@ RunData data_of(uint64_t seed, int version) {
                  "crash ROLE=sink reading events"};
   if (version >= 5) {
     data.database.schema.insert(data.database.schema.end() - 1, "select nextval('outbox_id_seq');");
-    data.faults.push_back(fmt::format(
-        "reject ROLE=relay writing events from record {} of events times 4 after 6000 ms",
-        data.list("branch").size() + 1));
+    data.faults.push_back(
+        fmt::format("reject ROLE=relay writing events from record {} of events{}",
+                    data.list("branch").size() + 1,
+                    version >= 8 ? rejection_options() : " times 4 after 6000 ms"));
   }
   if (version >= 7) {
     data.database.schema.insert(data.database.schema.end() - 1,
@@ -248,7 +250,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 7);
+  return data_of(seed, 8);
 }
 
 std::vector<Action> cue(const Model& model) {

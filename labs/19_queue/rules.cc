@@ -10,8 +10,10 @@
 #include <algorithm>
 
 #include "labs/19_queue/orders.h"
+#include "labs/19_queue/rejections.h"
 #include "labs/19_queue/releases.h"
 #include "labs/grader/model/action.h"
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -45,11 +47,13 @@ RunData data_of(uint64_t seed, int version) {
   data.faults = {"delay Produce of done at record 2 after 3000 ms",
                  "crash reading orders writing done,rejected from record 7 of done"};
   if (version >= 3) {
-    data.faults.emplace_back("reject writing done from record 7 of done times 2");
+    data.faults.push_back("reject writing done from record 7 of done" +
+                          (version >= 5 ? rejection_options() : " times 2"));
   }
   if (version >= 4) {
-    data.faults.push_back(fmt::format("reject writing rejected from record {} of orders",
-                                      data.list("orders").size() + 1));
+    data.faults.push_back(fmt::format("reject writing rejected from record {} of orders{}",
+                                      data.list("orders").size() + 1,
+                                      version >= 5 ? rejection_options() : ""));
   }
   data.together = true;
   for (const char* worker : {"worker-1", "worker-2", "worker-3"}) {
@@ -69,7 +73,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 4);
+  return data_of(seed, 5);
 }
 
 std::vector<Action> cue(const Model& model) {
@@ -200,6 +204,9 @@ Finding work_comes_first(const Model& model) {
           (order.is_by_card() && reply.delivery_count == 1)) {
         continue;
       }
+      if (auto failure = settled_after_rejection(model, order, reply, expected)) {
+        return *failure;
+      }
       if (!order.was_written_before(reply)) {
         return unwritten(model, order,
                          {expected,
@@ -229,6 +236,9 @@ Finding judge_poison(const Model& model, const QueuedOrder* poison) {
   }
   const std::string value = shown(poison->value);
   for (const WorkerReply& reply : poison->replies) {
+    if (auto failure = settled_after_rejection(model, *poison, reply, expected)) {
+      return *failure;
+    }
     Message saw;
     if (reply.type == Reject && !poison->was_written_before(reply)) {
       saw = msg("frame {}: REJECT for {}, which is not in rejected yet", reply.frame, value);
@@ -322,6 +332,9 @@ Finding all_orders_are_done(const Model& model) {
     }
     accepted.push_back(*order.settlement());
     taken_over += order.deliveries.size() > 1 && order.first(Release) == nullptr ? 1 : 0;
+  }
+  if (!model.end && awaits_reaction_to_rejection(model)) {
+    return not_reached(msg("after a rejected write, the program sends that record again or exits"));
   }
   return pass_with(expected,
                    msg("orders delivered again after a slow or dead worker: {}", taken_over),

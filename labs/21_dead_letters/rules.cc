@@ -16,6 +16,7 @@
 #include "labs/21_dead_letters/commits.h"
 #include "labs/21_dead_letters/orders.h"
 #include "labs/grader/model/action.h"
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -38,7 +39,10 @@ RunData data_of(uint64_t seed, int version) {
                  {.name = "charges"},
                  {.name = "answers", .keyed = true}};
   data.faults = {"crash reading orders,retry writing paid,retry,dead-letters"};
-  if (version >= 2) {
+  if (version >= 4) {
+    data.faults.push_back("reject writing paid" + rejection_options());
+    data.faults.push_back("reject writing retry,dead-letters" + rejection_options(1200));
+  } else if (version >= 2) {
     data.faults.emplace_back("reject writing paid times 4 after 6000 ms");
     data.faults.emplace_back("reject writing retry,dead-letters times 4 after 1200 ms");
   }
@@ -55,7 +59,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
+  return data_of(seed, 4);
 }
 
 // A worker has the order's second copy. One that makes none, or fetches it late, gets some time.

@@ -16,6 +16,9 @@
 namespace kraftlab {
 namespace {
 
+// Fewer than in the labs, and fixed: users select faults by names that contain this number.
+constexpr int search_rejected_tries = 5;
+
 constexpr int late_error_ms = 6000;      // longer than flush(5)
 constexpr int rebalance_hold_ms = 4000;  // longer than the default interval of heartbeats
 constexpr int signal_hold_ms = 1000;
@@ -143,7 +146,7 @@ class Planner {
     // The other writes of its poll succeed. Only a program that is restarted may give up its retries.
     add(fmt::format("error INVALID_RECORD Produce of {} at record {}{}{}", topic,
                     number_of(records.front()), kafka::one_partition_words,
-                    is_killable ? fmt::format(" times {}", few_rejected_tries) : ""),
+                    is_killable ? fmt::format(" times {}", search_rejected_tries) : ""),
         fmt::format("The broker rejected the first write to {} with INVALID_RECORD.", topic));
     add_error("INVALID_RECORD", request, "a write to " + topic);
     add_error("INVALID_RECORD", request, "a write to " + topic, late_error_ms);

@@ -11,6 +11,7 @@
 #include "labs/grader/course/catalog.h"
 #include "labs/grader/course/startable.h"
 #include "labs/grader/declarative/guarantee.h"
+#include "labs/grader/declarative/large_file.h"
 #include "labs/grader/declarative/schedule.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/verdict/outcome.h"
@@ -71,10 +72,10 @@ RunData generate_data(const LabFiles& lab, Task task, uint64_t seed) {
 }
 
 // A live run is judged many times.
-const Task& task_of(const Model& model) {
+const Task& task_of(const RunData& run) {
   thread_local std::vector<std::string> parsed;
   thread_local Task task;
-  if (const auto& texts = model.run.list(task_list); texts != parsed || texts.empty()) {
+  if (const auto& texts = run.list(task_list); texts != parsed || texts.empty()) {
     Task next = parse_task("the evidence", texts.at(0));
     parse_inputs("the evidence", texts.at(1), next);
     task = std::move(next);
@@ -85,7 +86,7 @@ const Task& task_of(const Model& model) {
 
 // No wave begins after a violation, so that belongs to the current stage.
 Finding judge_stage(const Model& model, size_t stage) {
-  const Task& task = task_of(model);
+  const Task& task = task_of(model.run);
   const std::vector<Wave> waves = waves_of(task);
   const size_t wave = std::min(current_wave(model), waves.size() - 1);
   const Message expected = msg("the outputs of stage {} are right", stage + 1);
@@ -94,8 +95,8 @@ Finding judge_stage(const Model& model, size_t stage) {
       return std::move(*violation);
     }
   }
-  if (stage >= waves[wave].stage &&
-      (wave + 1 < waves.size() || awaits_failover(task, model) || awaits_response(model))) {
+  if (stage >= waves[wave].stage && (wave + 1 < waves.size() || awaits_failover(task, model) ||
+                                     awaits_response(model) || awaits_large_file(task, model))) {
     return not_reached(expected);
   }
   const auto first = std::ranges::find_if(model.records, &Fact::by_program);
@@ -109,18 +110,19 @@ constexpr auto stage_checks(std::index_sequence<Stages...> /*stages*/) {
 
 Finding stays_in_scope(const Model& model) {
   Scope scope;
-  for (const auto& [topic, partitions] : task_of(model).outputs) {
+  for (const auto& [topic, partitions] : task_of(model.run).outputs) {
     scope.writes.push_back(topic);
   }
   scope.commits = scope.writes;
-  for (const auto& [topic, partitions] : task_of(model).inputs) {
+  for (const auto& [topic, partitions] : task_of(model.run).inputs) {
     scope.commits.push_back(topic);
   }
-  return check_scope(model, scope);
+  const auto rest = without_large_file(task_of(model.run), model);
+  return check_scope(rest ? *rest : model, scope);
 }
 
 std::vector<Action> cue(const Model& model) {
-  return due_actions(task_of(model), model, !first_violation(task_of(model), model));
+  return due_actions(task_of(model.run), model, !first_violation(task_of(model.run), model));
 }
 
 // It owns the texts that its LabCode points to.
@@ -142,10 +144,12 @@ class DeclaredLab {
     code_ = {.id = files_.id,
              .make_data = [this](uint64_t seed) { return data_of(seed); },
              .rules = rules_,
+             .make_files = [this](uint64_t seed) { return large_file_of(task_of(data_of(seed))); },
              .cue = cue,
              .idle_limit_s = 20,
              .make_earlier_data = [this](uint64_t seed,
                                          int version) { return earlier_data_of(seed, version); }};
+    code_.program_with_large_requests = large_file_program(task_);
     if (std::ranges::any_of(task_.stages,
                             [](const Stage& one) { return one.faults.contains("rejection"); })) {
       code_.planned_errors = rejection_texts;

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "labs/grader/declarative/large_file.h"
 #include "labs/grader/declarative/schedule.h"
 #include "labs/grader/declarative/takeover.h"
 #include "labs/grader/model/group_view.h"
@@ -26,35 +27,44 @@ std::optional<int> exit_status_in(const Model& model, size_t stage) {
              : std::nullopt;
 }
 
-// A job that reports a rejection with its exit status need not store the rest of that file.
-bool has_reported_rejection(const Task& task, const Model& model, size_t stage) {
-  return task.is_job() && exit_status_in(model, stage).value_or(0) != 0 &&
-         std::ranges::any_of(model.records, [&](const Record& record) {
+bool is_rejected_job(const Task& task, const Model& model, size_t stage) {
+  return task.is_job() && std::ranges::any_of(model.records, [&](const Record& record) {
            return record.is_dropped && record.program == static_cast<int>(stage) + 1;
          });
 }
 
+std::vector<ExpectedRecord> outputs_of(const Wave& wave, const std::string& topic) {
+  std::vector<ExpectedRecord> outputs;
+  for (const Input& input : wave.inputs) {
+    for (const TaskRecord& output : input.outputs) {
+      if (output.topic == topic) {
+        outputs.push_back({.value = output.value, .key = output.key, .headers = output.headers});
+      }
+    }
+  }
+  return outputs;
+}
+
+// A job that reports a rejection with its exit status promises nothing about that file. It may have
+// stored any of the file's outputs, any number of times and in any order.
 ExpectedTopic expected_in(const std::string& topic, const Task& task, Waves waves,
                           const Model& model) {
   ExpectedTopic expected{.topic = topic,
                          .times = task.is_exactly_once ? Times::ExactlyOnce : Times::AtLeastOnce,
                          .ordering = task.is_ordered ? Ordering::ByKey : Ordering::Any};
   for (const Wave& wave : waves) {
-    const bool may_lack = has_reported_rejection(task, model, wave.stage);
-    std::vector<Record> stored = may_lack ? model.output(topic) : std::vector<Record>();
-    const auto take_stored = [&](const TaskRecord& output) {
-      const auto found = std::ranges::find_if(stored, [&](const Record& one) {
-        return one.program == static_cast<int>(wave.stage) + 1 && one.value == output.value &&
-               (!output.key || one.key == output.key);
+    const std::vector<ExpectedRecord> outputs = outputs_of(wave, topic);
+    if (!is_rejected_job(task, model, wave.stage) ||
+        exit_status_in(model, wave.stage).value_or(0) == 0) {
+      std::ranges::copy(outputs, std::back_inserter(expected.records));
+      continue;
+    }
+    for (const Record& stored : model.output(topic)) {
+      const auto listed = std::ranges::find_if(outputs, [&](const ExpectedRecord& one) {
+        return one.value == stored.value && (!one.key || one.key == stored.key);
       });
-      return found != stored.end() && std::exchange(found->value, std::nullopt).has_value();
-    };
-    for (const Input& input : wave.inputs) {
-      for (const TaskRecord& output : input.outputs) {
-        if (output.topic == topic && (!may_lack || take_stored(output))) {
-          expected.records.push_back(
-              {.value = output.value, .key = output.key, .headers = output.headers});
-        }
+      if (stored.program == static_cast<int>(wave.stage) + 1 && listed != outputs.end()) {
+        expected.records.push_back(*listed);
       }
     }
   }
@@ -318,7 +328,10 @@ std::optional<Finding> violation_in(const Task& task, const Model& model) {
   std::vector<Wave> waves = waves_of(task);
   waves.resize(std::min(waves.size(), current_wave(model) + 1));
   std::optional<Finding> wrong = wrong_output(task, model, waves);
+  const bool has_exited = exit_status_in(model, waves.back().stage).has_value();
   if (wrong && wrong->final) {
+    // After a rejection, a job can still withdraw its output with its exit status.
+    wrong->final = has_exited || !is_rejected_job(task, model, waves.back().stage);
     return wrong;
   }
   for (const auto& [topic, partitions] : task.inputs) {
@@ -332,7 +345,6 @@ std::optional<Finding> violation_in(const Task& task, const Model& model) {
   if (!task.is_job()) {
     return wrong ? wrong : unshared_progress(task, model);
   }
-  const bool has_exited = exit_status_in(model, waves.back().stage).has_value();
   if (wrong) {
     wrong->final = has_exited;
   } else if (!has_exited) {
@@ -342,9 +354,7 @@ std::optional<Finding> violation_in(const Task& task, const Model& model) {
   return wrong;
 }
 
-}  // namespace
-
-std::optional<Finding> first_violation(const Task& task, const Model& model) {
+std::optional<Finding> violation_in_stages(const Task& task, const Model& model) {
   if (task.json_outputs.empty()) {
     return violation_in(task, model);
   }
@@ -355,6 +365,16 @@ std::optional<Finding> first_violation(const Task& task, const Model& model) {
     }
   }
   return violation_in(task, canonical);
+}
+
+}  // namespace
+
+std::optional<Finding> first_violation(const Task& task, const Model& model) {
+  if (auto violation = large_file_violation(task, model)) {
+    return violation;
+  }
+  const auto rest = without_large_file(task, model);
+  return violation_in_stages(task, rest ? *rest : model);
 }
 
 }  // namespace kraftlab::declarative

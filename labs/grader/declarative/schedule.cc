@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "broker/evidence/faults.h"
+#include "labs/grader/declarative/large_file.h"
 #include "labs/grader/declarative/takeover.h"
 #include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
@@ -52,8 +53,10 @@ std::set<std::string> topics_written_in(const Stage& stage) {
   return written;
 }
 
-// In the words of broker/evidence/faults.h.
-std::vector<std::string> broker_faults(const Task& task, const Stage& stage) {
+// In the words of broker/evidence/faults.h. The run's data lists them without `rejection_end`, because
+// that data must stay the same for a teacher's lab whose version is the same.
+std::vector<std::string> broker_faults(const Task& task, const Stage& stage,
+                                       const std::string& rejection_end = rejection_options(0)) {
   const std::set<std::string> written = topics_written_in(stage);
   const std::string cycle =
       fmt::format("reading {} writing {}", names_of(task.inputs), names_of(task.outputs));
@@ -64,7 +67,8 @@ std::vector<std::string> broker_faults(const Task& task, const Stage& stage) {
     faults.push_back("crash " + cycle + ",*");
   }
   if (stage.faults.contains("rejection")) {
-    faults.push_back(task.is_job() ? "error POLICY_VIOLATION " + held : "reject " + cycle);
+    faults.push_back(task.is_job() ? "error POLICY_VIOLATION " + held
+                                   : "reject " + cycle + rejection_end);
   }
   if (stage.faults.contains("lost-response")) {
     for (const std::string& topic : written) {
@@ -220,8 +224,7 @@ std::string in_one_partition(const Task& task, const Model& model, const Wave& w
   rejectable.erase("");
   rejectable.erase(last);
   return fmt::format("{}{} times {}", kafka::one_partition_words,
-                     last.empty() || rejectable.empty() ? "" : " except " + last,
-                     few_rejected_tries);
+                     last.empty() || rejectable.empty() ? "" : " except " + last, rejected_tries);
 }
 
 // `reject` fails all writes of a poll at once, so a service's last wave has a rejection of one
@@ -314,7 +317,7 @@ void plan_run(const Task& task, RunData& data) {
                       {"replica.fetch.backoff.ms", "100"}});
   plan_topics(task, data);
   for (int number = 1; const Stage& stage : task.stages) {
-    std::ranges::copy(broker_faults(task, stage), std::back_inserter(data.faults));
+    std::ranges::copy(broker_faults(task, stage, ""), std::back_inserter(data.faults));
     if (task.is_job()) {
       data.acts.push_back({{"STAGE", std::to_string(number)}});
     }
@@ -322,6 +325,10 @@ void plan_run(const Task& task, RunData& data) {
       data.expected_errors.push_back(number);
     }
     ++number;
+  }
+  if (const int program = large_file_program(task); program != 0) {
+    data.acts.push_back({{"STAGE", std::to_string(program)}});
+    data.expected_errors.push_back(program);
   }
   for (int instance = 1; !task.is_job() && instance <= task.instances; ++instance) {
     data.acts.push_back({{"INSTANCE", std::to_string(instance)}});
@@ -357,6 +364,10 @@ std::vector<Action> due_actions(const Task& task, const Model& model, bool is_co
   send_wave(task, model.run, 0, due);
   kill_leader_at_its_write(task, model, due);
   const bool awaits_commit = continue_takeover(task, model, due);
+  if (is_complete && awaits_large_file(task, model)) {
+    begin_large_file(task, due);
+    return due;
+  }
   const std::vector<Wave> waves = waves_of(task);
   if (const size_t next = current_wave(model) + 1;
       is_complete && !awaits_commit && !awaits_response(model) && next < waves.size()) {

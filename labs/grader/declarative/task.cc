@@ -100,7 +100,9 @@ void add_stage(const Field& row, Task& task, std::set<std::string>& used) {
   row.allow_keys({"title", "faults"});
   row.require(!used.contains("leader-death"), "must come before the stage with leader-death");
   Names known = {"lost-response", "slow-response", "rejection", "leader-death"};
-  if (!task.is_job()) {
+  if (task.is_job()) {
+    known.emplace_back("large-file");
+  } else {
     known.insert(known.end(), {"crash", "rebalance"});
   }
   Stage stage{.title = row["title"].text()};
@@ -111,6 +113,9 @@ void add_stage(const Field& row, Task& task, std::set<std::string>& used) {
     fault.require(name != "leader-death" || task.brokers > 1, "needs task.brokers = 2 or 3");
     stage.faults.insert(name);
   }
+  row["faults"].require(!stage.faults.contains("large-file") ||
+                            (stage.faults.contains("rejection") && task.is_ordered),
+                        R"(must have rejection beside large-file, and needs ordering = "by-key")");
   // Their restarts are planned for one instance, and need all brokers.
   const bool restarts = stage.faults.contains("crash") || stage.faults.contains("rejection");
   row["faults"].require(

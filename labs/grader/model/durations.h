@@ -17,8 +17,6 @@ inline constexpr int32_t hold_ms = 6000;
 // A rejected write fails so often in a row, in every lab that promises not to lose a record. Spring's
 // error handler skips a record after ten attempts. notes/rejected_writes.md tells the learner.
 inline constexpr int rejected_tries = 12;
-// Of declarative labs, and of the fault search, whose users select faults by names with this number.
-inline constexpr int few_rejected_tries = 5;
 
 // The end of a lab's fault `reject`. The first error is held for `held_ms`; one such hold is enough
 // for each program of a lab.

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "broker/evidence/format.h"
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/seal.h"
 
 namespace kraftlab {
@@ -19,9 +20,10 @@ bool is_description(const evidence::Entry& entry) {
 
 const Exchange* History::fault(size_t n) const {
   for (const Exchange& exchange : exchanges) {
-    // A cue may narrow a planned error to one partition.
+    // A cue may narrow a planned error to one partition, and may repeat a planned rejection.
     const kafka::Fault& plan = exchange.fault.plan();
-    if (n < run.faults.size() && (plan.text == run.faults[n] || plan.text_for_all == run.faults[n])) {
+    if (n < run.faults.size() && (plan.text == run.faults[n] || plan.text_for_all == run.faults[n] ||
+                                  plan.text == run.faults[n] + rejection_options(0))) {
       return &exchange;
     }
   }

@@ -38,9 +38,10 @@ void note_unfired_fault(const History& history, Verdict& verdict) {
 }
 
 // What is not known cannot be held against anybody.
-void note_cut_request(const History& history, Verdict& verdict) {
-  for (const Exchange& exchange : history.exchanges) {
-    if (verdict.outcome == Outcome::Fail && exchange.cut) {
+void note_cut_request(const Model& model, int excused_program, Verdict& verdict) {
+  for (const Exchange& exchange : model.exchanges) {
+    if (verdict.outcome == Outcome::Fail && exchange.cut &&
+        (excused_program == 0 || model.fact_of(exchange).program != excused_program)) {
       verdict.outcome = Outcome::Inconclusive;
       verdict.trouble_source = TroubleSource::Program;
       verdict.trouble =
@@ -266,7 +267,7 @@ Verdict judge(const History& history, std::string run_id) {
     verdict.has_plain_picture = lab->has_plain_picture;
     note_unfired_fault(history, verdict);
     note_slow_run(model, *history.end, verdict);
-    note_cut_request(history, verdict);
+    note_cut_request(model, lab->program_with_large_requests, verdict);
     note_failed_start(history, verdict);
     explain_ending(task, verdict);
     verdict.program = joined({restart_after_hang(model), verdict.program}, "; ");

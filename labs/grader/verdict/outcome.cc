@@ -139,6 +139,12 @@ std::vector<Difference> differences(const Model& model, const ExpectedTopic& exp
   return all;
 }
 
+Message advice_for_misorder() {
+  return msg(
+      "send the records one after the other, and leave retries to an idempotent producer. "
+      "A record that your program sends again comes behind later ones");
+}
+
 Finding check_topic(const Model& model, const ExpectedTopic& wanted, Message expected,
                     const Diagnose& diagnose, const std::vector<Kind>& kinds) {
   std::vector<Difference> found = differences(model, wanted);
@@ -168,9 +174,7 @@ Finding check_topic(const Model& model, const ExpectedTopic& wanted, Message exp
             : as_found(one.record));
   }
   if (first.kind == Kind::Misordered) {
-    finding.advice =
-        msg("send the records one after the other, and leave retries to an idempotent producer. "
-            "A record that your program sends again comes behind later ones");
+    finding.advice = advice_for_misorder();
   }
   if (!diagnose_common(model, wanted, first, finding) && diagnose != nullptr) {
     diagnose(first, finding);

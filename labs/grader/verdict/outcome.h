@@ -51,6 +51,8 @@ struct Difference {
 // In the order of their kinds.
 std::vector<Difference> differences(const Model& model, const ExpectedTopic& expected);
 
+Message advice_for_misorder();
+
 // Fills `advice` and `fault`, or adds to `saw`, if the model shows the difference's cause.
 using Diagnose = std::function<void(const Difference& difference, Finding& finding)>;
 

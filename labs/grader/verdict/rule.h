@@ -48,7 +48,7 @@ struct LabCode {
   std::string_view id;  // "01"
   std::function<RunData(uint64_t seed)> make_data;
   std::span<const Rule> rules;
-  BinaryFiles (*make_files)(uint64_t seed) = nullptr;  // null: none
+  std::function<BinaryFiles(uint64_t seed)> make_files = nullptr;  // null: none
 
   // What has to have been done, given what was seen so far. Each action is done once.
   std::vector<Action> (*cue)(const Model& model) = nullptr;
@@ -79,6 +79,9 @@ struct LabCode {
 
   // What a program prints of the errors that the lab causes on purpose (planned_errors.h).
   std::span<const std::string_view> planned_errors = {};
+
+  // The rules can judge this program although its requests are too large to record. 0: none.
+  int program_with_large_requests = 0;
 };
 
 // Every lab that has code, in order (labs/registry.cc). find_lab() also finds declarative labs.

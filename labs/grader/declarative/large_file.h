@@ -1,0 +1,38 @@
+// The fault large-file tests the order of a job that sends rejected records again. A stage's file is
+// small, so a client sends each partition in one batch, and nothing can overtake a rejected record.
+// So a job that has several records of a key in one request, and that goes on after the rejection,
+// is started once more:
+//
+//   1. Its file repeats one line more often than fits into a batch. The last line has the same key.
+//   2. The broker rejects the first batch and its retries, but stores the batch with the last line.
+//   3. The job fails if it sends earlier lines after that, and exits with 0.
+//
+// Other jobs never get this file. A job that waits for each record would need minutes for it.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "labs/grader/declarative/task.h"
+#include "labs/grader/model/action.h"
+#include "labs/grader/model/model.h"
+#include "labs/grader/verdict/rule.h"
+
+namespace kraftlab::declarative {
+
+// The number of that start, which is also its STAGE. 0: the task has no such fault.
+int large_file_program(const Task& task);
+
+// Throws std::invalid_argument if the stage has no two lines that can make the file.
+BinaryFiles large_file_of(const Task& task);
+
+// The start is needed, and has not ended.
+bool awaits_large_file(const Task& task, const Model& model);
+void begin_large_file(const Task& task, std::vector<Action>& due);
+
+std::optional<Finding> large_file_violation(const Task& task, const Model& model);
+
+// The run without the records of that start, which no stage lists. None: it has not begun.
+std::optional<Model> without_large_file(const Task& task, const Model& model);
+
+}  // namespace kraftlab::declarative
