@@ -20,6 +20,7 @@ OTHER_CHANGES = {
     "aborted": 'inputs with "aborted": true',
     "by-key": 'ordering = "by-key", with several outputs of one key',
     "exactly-once": 'guarantee = "exactly-once"',
+    "large-file": 'the fault "large-file", if the program is a job whose order counts',
     "leader-death": 'the fault "leader-death", with brokers = 2',
 }
 

@@ -16,10 +16,10 @@ def reference_of(folder):
     return None
 
 
-def client_mutants(folder):
+def client_mutants(folder, catalogue=client.CATALOGUE):
     reference = reference_of(folder)
     source = (reference / "main.py").read_text() if reference else ""
-    return [name for name, (pattern, _) in client.CATALOGUE.items() if source and re.search(pattern, source)]
+    return [name for name, (pattern, _) in catalogue.items() if source and re.search(pattern, source)]
 
 
 def make_client_mutant(folder, name, place):

@@ -1,7 +1,8 @@
-"""General mistakes, as a wrapper around confluent-kafka. A copy of this file stands beside a lab's reference,
-which calls apply() before anything else."""
+"""General mistakes and general correct designs, as a wrapper around confluent-kafka. A copy of this file stands beside
+a lab's reference, which calls apply() before anything else."""
 
 import contextlib
+import itertools
 import random
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -10,6 +11,7 @@ import confluent_kafka
 from confluent_kafka import AcknowledgeType, Consumer, KafkaException, Producer, ShareConsumer
 
 CATALOGUE = {}  # name: (a pattern that a program's source must have, the classes that it replaces)
+DESIGNS = {}  # the same for changes that keep a program correct
 
 # What shows each mistake in a declarative lab, in the words of lab.toml. `aborted` is a key of an input.
 CAUGHT_BY = {
@@ -19,10 +21,12 @@ CAUGHT_BY = {
     "auto_commit_stays_on": ["slow-response"],
     "commit_asynchronously": [],
     "commit_first": ["crash"],
+    "gives_up_after_ten_tries": ["rejection"],
     "idempotence_off": ["lost-response", "exactly-once"],
     "ignore_delivery_errors": ["rejection"],
     "read_uncommitted": ["aborted"],
     "send_again_from_the_start": ["rejection", "exactly-once"],
+    "send_failed_records_at_the_end": ["rejection", "large-file"],
     "several_threads": ["by-key"],
     "short_waits": ["slow-response"],
     "skip_after_an_abort": ["rejection"],
@@ -32,16 +36,16 @@ CAUGHT_BY = {
 }
 
 
-def mutant(name, pattern):
+def mutant(name, pattern, catalogue=CATALOGUE):
     def register(replacement):
-        CATALOGUE.setdefault(name, (pattern, []))[1].append(replacement)
+        catalogue.setdefault(name, (pattern, []))[1].append(replacement)
         return replacement
 
     return register
 
 
 def apply(name):
-    for replacement in CATALOGUE[name][1]:
+    for replacement in (CATALOGUE | DESIGNS)[name][1]:
         original = next(base for base in (Producer, Consumer, ShareConsumer) if issubclass(replacement, base))
         setattr(confluent_kafka, original.__name__, replacement)
 
@@ -102,6 +106,79 @@ class Repeating(Reporting):
         for arguments, named in self.sent:
             super().produce(*arguments, **named)
         return True
+
+
+def retrying(pauses):
+    """Repeats a failed write or transaction after each of the pauses(), and then goes on as if it had succeeded."""
+
+    class Retrying(Producer):
+        def __init__(self, settings):
+            self.usual = settings.get("on_delivery", lambda *_: None)
+            self.calls = None  # of the open transaction
+            super().__init__(settings)
+
+        def produce(self, *arguments, on_delivery=None, **named):
+            if self.calls is not None:
+                self.calls.append(lambda: Producer.produce(self, *arguments, on_delivery=lambda *_: None, **named))
+                return
+            left = iter(pauses())
+
+            def report(error, message):
+                if error and (pause := next(left, None)) is not None:
+                    time.sleep(pause)
+                    Producer.produce(self, *arguments, on_delivery=report, **named)
+                else:
+                    (on_delivery or self.usual)(None, message)
+
+            self.flush()  # so that no record overtakes a retry
+            super().produce(*arguments, on_delivery=report, **named)
+
+        def begin_transaction(self):
+            self.calls = []
+
+        def send_offsets_to_transaction(self, *arguments):
+            self.calls.append(lambda: Producer.send_offsets_to_transaction(self, *arguments))
+
+        def commit_transaction(self, *timeout):
+            for pause in itertools.chain([0], pauses()):
+                time.sleep(pause)
+                try:
+                    super().begin_transaction()
+                    for call in self.calls:
+                        call()
+                    return super().commit_transaction(*timeout)
+                except KafkaException as error:
+                    if not error.args[0].txn_requires_abort():
+                        raise
+                    self.abort_transaction(5)  # librdkafka can hang here; then the program ends
+            return None
+
+    return Retrying
+
+
+mutant("gives_up_after_ten_tries", r"Producer\(")(retrying(lambda: [0] * 9))
+mutant("retries_until_stored", r"Producer\(", DESIGNS)(retrying(lambda: itertools.repeat(0)))
+mutant("backs_off", r"Producer\(", DESIGNS)(retrying(lambda: itertools.chain([0.5, 1, 2], itertools.repeat(4))))
+
+
+@mutant("send_failed_records_at_the_end", PLAIN_PRODUCER)
+class Postponing(Reporting):
+    def __init__(self, settings):
+        self.failed = []
+        super().__init__(settings)
+
+    def report(self, callback, error, message):
+        if error:
+            self.failed.append((callback, message))
+        else:
+            callback(None, message)
+
+    def flush(self, *timeout):
+        while not (left := super().flush(*timeout)) and self.failed:
+            failed, self.failed = self.failed, []
+            for callback, one in failed:
+                self.produce(one.topic(), one.value(), one.key(), headers=one.headers(), on_delivery=callback)
+        return left
 
 
 def waiting_at_most(seconds):
