@@ -110,7 +110,7 @@ def test_the_readme_without_an_image_and_then_the_exercise(engine, learner):
     with pytest.raises(AssertionError, match="the producer did not wait"):
         learner.follow(section(EXERCISE, "Round 2").replace("acks=all", "acks=1"))
 
-    [recovery] = {re.search(RECOVERY, section(EXERCISE, f"Round {number}")).groups() for number in (1, 2, 3)}
+    [recovery] = re.findall(RECOVERY, section(EXERCISE, "Start"))
     with replaced(engine.context / "compose/Dockerfile", "FROM", "BROKEN"):  # any build would fail, as it does offline
         learner.type("\n".join([*recovery, ""]))
     learner.follow(section(EXERCISE, "Round 1"))
