@@ -1,6 +1,7 @@
 """The first hour in a browser, with no other editor and no terminal; and the editor beside another one."""
 
 import re
+import textwrap
 
 import pytest
 from playwright.sync_api import expect
@@ -158,6 +159,39 @@ def test_neither_editor_overwrites_the_others_change(has_codemirror, tmp_path, p
             button(page, choice).click()
             expect(editor(page).get_by_role("status")).to_have_text("Saved")
             assert run.read_text() == kept
+
+
+@pytest.mark.parametrize("has_codemirror", [True, False])
+def test_a_pasted_example_stays_in_its_function(has_codemirror, tmp_path, page):
+    if not has_codemirror:
+        page.route("**/codemirror/**", lambda route: route.fulfill(status=404))
+    start = "def write(names):\n    # TODO: write.\n"
+
+    def pasted(text, *keys):
+        type_file(page, text)
+        for key in (*keys, "Control+v"):
+            page.keyboard.press(key)
+        if has_codemirror:
+            return page.locator(".CodeMirror").evaluate("(area) => area.CodeMirror.getValue()")
+        return editor(page).get_by_role("textbox").input_value()
+
+    with CourseConsole(tmp_path) as course:
+        page.goto(f"{course.address}/lab/01?token={course.token}")
+        page.get_by_role("radio", name="Python").check()
+        button(page, "Start the lab").click()
+        expect(editor(page)).to_be_visible()
+        shown = page.locator(".copyable", has_text="NewTopic(")
+        example = textwrap.indent(shown.locator("pre").text_content().rstrip(), "    ")
+        assert "\n" in example
+        shown.get_by_role("button").click()
+        assert "NewTopic(" in page.evaluate("navigator.clipboard.readText()")
+        assert pasted(start + "    ") == start + example, "on an indented line"
+        assert pasted(start) == start + example, "on the empty line below the TODO"
+        assert pasted(start, "ArrowLeft") == f"{start}{example}\n", "at the end of the TODO"
+        assert pasted(start + "    pass", *["ArrowLeft"] * 8) == f"{start}{example}\n    pass", "before a line"
+
+        page.evaluate("navigator.clipboard.writeText('one()\\n    two()')")
+        assert pasted(start + "    ") == start + "    one()\n    two()", "code that has its indentation already"
 
 
 def test_the_links_below_a_pass_come_with_it(tmp_path, page):

@@ -1,4 +1,5 @@
 // Where a file's text is typed: CodeMirror, or a plain text area without its package.
+import { indentedPaste } from './paste.mjs';
 import { codeMirror, modeOf } from './syntax.mjs';
 
 /**
@@ -33,6 +34,13 @@ function obey(event, { save, grade }) {
 /** @returns {CodeArea} */
 function plainArea() {
   const element = Object.assign(document.createElement('textarea'), { spellcheck: false, wrap: 'off' });
+  element.onpaste = (event) => {
+    const { value, selectionStart, selectionEnd } = element;
+    const text = typed(event.clipboardData?.getData('text/plain') ?? '');
+    const indented = indentedPaste(text, value.slice(0, selectionStart), value.slice(selectionEnd));
+    // Unlike setRangeText, execCommand keeps the undo history.
+    if (indented !== text && document.execCommand('insertText', false, indented)) event.preventDefault();
+  };
   return {
     element,
     show(file, handlers) {
@@ -102,6 +110,13 @@ class MirrorArea {
       },
     });
     this.element.onkeydown = (event) => this.shown && obey(event, this.shown.handlers);
+    this.editor.on('beforeChange', (/** @type {unknown} */ _, /** @type {any} */ change) => {
+      if (change.origin !== 'paste') return;
+      const { from, to, text } = change;
+      const before = this.editor.getRange({ line: 0, ch: 0 }, from);
+      const after = this.editor.getRange(to, { line: this.editor.lineCount(), ch: 0 });
+      change.update(from, to, indentedPaste(text.join('\n'), before, after).split('\n'));
+    });
     this.editor.on('change', (/** @type {unknown} */ _, /** @type {{ origin: string }} */ { origin }) => {
       this.unmark();
       if (!this.shown || origin === 'setValue') return;
