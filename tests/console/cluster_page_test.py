@@ -126,7 +126,7 @@ def test_chart_leaves_a_gap_open_and_has_its_numbers_as_text(console):
         **{"in": [None, 10, 1500, None, None, 0, 2.5], "out": [None, 0, 0, 0, 0, 0, None]}
     )
     console.open("/t/orders")
-    figure = console.page.get_by_role("figure", name="Records a second")
+    figure = console.page.get_by_role("figure", name="Offsets a second")
     expect(figure).to_contain_text("written: 2.5 now, at most 1,500")
     expect(figure).to_contain_text("committed by groups: unknown now, at most 0")
     expect(figure.get_by_role("img", name="with 1 gap")).to_be_visible()

@@ -21,7 +21,7 @@ RUNS = {
     "segments": ("06-20261226-164720-185652", "0 records kept", "15 records kept · 8 removed by compaction"),
     "transactions": ("12-20261226-164811-665605", "0 committed · 0 aborted", "✓ committed"),
     "tables": ("16-20261226-164917-856142", "invoices0 rows", "duplicate"),
-    "lag": ("17-20261226-165011-101587", "Lag of billing240 records", "Lag of billing0 records"),
+    "lag": ("17-20261226-165011-101587", "Lag of billing240 offsets", "Lag of billing0 offsets"),
     "deliveries": ("19-20261226-165022-414633", "30 available", "29 acknowledged✕ 1 archived"),
 }
 

@@ -156,7 +156,7 @@ def test_share_group_shows_deliveries_and_its_start_offset(broker, console, page
     expect(page.get_by_role("heading", name="Start offsets")).to_contain_text("at the end of each partition")
     page.get_by_label("New offset of jobs 0").fill("0")
     page.get_by_role("button", name="Set").click()
-    expect(page.get_by_role("heading", name="Start offsets")).to_contain_text("1 record behind")
+    expect(page.get_by_role("heading", name="Start offsets")).to_contain_text("1 offset behind")
 
 
 def test_pages_of_other_origins_are_refused(console, page):

@@ -33,6 +33,21 @@ def test_back_shows_the_same_messages_however_much_was_written(console):
     expect(row_of(page, 70)).to_have_count(0)
 
 
+def test_offsets_of_a_compacted_topic_are_not_called_records(console):
+    topic = Topic("addresses", [[("ann", "Bern")] * 4])
+    compacted = topic.details()
+    compacted["partitions"][0] |= {"end": 8, "stable": 8}
+    topic.serve(console)
+    console.answers["/api/topics/addresses"] = compacted
+    console.answers["/api/topics"] = {"topics": [
+        {"name": "addresses", "internal": False, "partitions": 1, "replication_factor": 1, "records": 8, "size_bytes": 1}]}
+    console.open("/t")
+    page = console.page
+    expect(page.get_by_role("columnheader")).to_have_text(["Topic", "Partitions", "Replicas", "Offsets", "Size"])
+    page.get_by_role("link", name="addresses").click()
+    expect(page.get_by_role("heading", level=1)).to_contain_text("1 partition · 8 offsets")
+
+
 def test_null_is_not_empty_and_bytes_are_shown_as_wanted(console):
     eight = {"base64": base64.b64encode((-7).to_bytes(8, "big", signed=True)).decode(), "size": 8}
     Topic("orders", [[("k", None), ("k", ""), ("k", eight), ("k", '{"a":{"b":1}}')]]).serve(console)

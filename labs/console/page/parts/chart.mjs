@@ -36,7 +36,7 @@ export const clusterChart = () => ({
 /** @param {string} name */
 export const topicChart = (name) => () => ({
   address: path('api', 'charts', 'topics', name),
-  title: t('Records a second'),
+  title: t('Offsets a second'),
   isRate: true,
   lines: [
     ['in', t('written'), 'by-ink'],

@@ -27,7 +27,7 @@ export function lag(picture, scene) {
       const peak = peakOf(partitions.flatMap((each) => each.lag));
       const total = partitions.reduce((sum, each) => sum + (latest(each.lag, scene)?.value ?? 0), 0);
       return [
-        h('h2', null, group ? `Lag of ${group}` : 'Lag', h('small', null, count(total, 'record'))),
+        h('h2', null, group ? `Lag of ${group}` : 'Lag', h('small', null, count(total, 'offset'))),
         partitions.map(({ partition, lag: points }) => {
           const { value = 0, committed = null } = latest(points, scene) ?? {};
           const words = [`lag ${number(value)}`, committed === null ? 'no commit' : `committed ${committed}`];

@@ -173,7 +173,7 @@ function lagSummary(offsets) {
   const lag = offsets.reduce((sum, each) => sum + Math.max(each.lag ?? 0, 0), 0);
   const unknown = offsets.filter((each) => each.lag === null && each.end !== 0).length;
   if (offsets.every((each) => each.committed === null)) return t('none yet, so the lag is unknown');
-  return [lag > 0 && plural('{} record behind', '{} records behind', lag),
+  return [lag > 0 && plural('{} offset behind', '{} offsets behind', lag),
           unknown > 0 && plural('the lag of {} partition is unknown', 'the lag of {} partitions is unknown', unknown)]
     .filter(Boolean).join(' · ') || t('at the end of each partition');
 }

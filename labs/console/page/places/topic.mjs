@@ -84,8 +84,7 @@ export default class TopicPlace {
   }
 
   async remove() {
-    const { records } = this.summary();
-    if (!confirm(t('Delete the topic {} and its {}?', this.name, records))) return;
+    if (!confirm(t('Delete the topic {} and all its records?', this.name))) return;
     await this.app.try(async () => {
       await send('DELETE', path('api', 'topics', this.name));
       this.app.go('/t');
@@ -105,11 +104,12 @@ export default class TopicPlace {
     this.app.go(path('t', this.name, partition, offset));
   }
 
+  // Compaction and transaction markers leave fewer records than offsets.
   summary() {
     const { partitions } = this.reader.topic;
-    const records = plural('{} record', '{} records', partitions.reduce((sum, each) => sum + each.end - each.start, 0));
+    const offsets = plural('{} offset', '{} offsets', partitions.reduce((sum, each) => sum + each.end - each.start, 0));
     const isOffline = partitions.some(({ leader }) => leader === null || leader < 0);
-    return { partitions: partitions.length, records: isOffline ? t('unknown number of records') : records };
+    return { partitions: partitions.length, offsets: isOffline ? t('unknown number of offsets') : offsets };
   }
 
   view() {
@@ -118,10 +118,10 @@ export default class TopicPlace {
       return this.app.waiting(t('Loading the messages …')) ?? (this.app.error.status > 500 &&
         h('main', { class: 'topic-place' }, h('h1', null, this.name), topicTabs(this.name, 'Messages')));
     }
-    const { partitions, records } = this.summary();
+    const { partitions, offsets } = this.summary();
     return h('main', { class: 'topic-place' },
       h('h1', null, this.name, h('small', null,
-        `${plural('{} partition', '{} partitions', partitions)} · ${records}`,
+        `${plural('{} partition', '{} partitions', partitions)} · ${offsets}`,
         Object.entries(topic.config ?? {}).map(([key, value]) => ` · ${key}=${value}`)),
       this.buttons()),
       topicTabs(this.name, 'Messages'),

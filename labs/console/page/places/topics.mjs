@@ -7,7 +7,7 @@ import { LongList } from '../parts/long_list.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 
-const columns = () => [[t('Topic'), 'wide'], [t('Partitions'), 'n'], [t('Replicas'), 'n'], [t('Records'), 'n'],
+const columns = () => [[t('Topic'), 'wide'], [t('Partitions'), 'n'], [t('Replicas'), 'n'], [t('Offsets'), 'n'],
                        [t('Size'), 'n']];
 
 const every_ms = 3000;
@@ -28,7 +28,7 @@ export default class TopicsPlace {
 
   close() { this.refresh.stop(); }
 
-  // The names are there at once; to count the records of thousands of topics takes longer.
+  // The names are there at once; to read the offsets of thousands of topics takes longer.
   async load() {
     await this.app.try(() => this.take('/api/topics?names'), this.refresh);
     this.refresh.now();
