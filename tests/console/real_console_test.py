@@ -92,6 +92,22 @@ def test_rows_keep_partitions_apart_and_show_a_first_error(broker, console, page
     expect(rows.filter(has_text="about no spaces").last).to_contain_text("INVALID_TOPIC_EXCEPTION")
 
 
+def test_a_topic_that_was_deleted_long_ago_is_not_drawn(tmp_path, page):
+    with nodes.Kraftlab(tmp_path, {"kraftlab.live.path": str(tmp_path / "live")}) as node:
+        write(node, "former", "k", "old")
+        nodes.tool("kafka-topics.sh", "--bootstrap-server", node.bootstrap, "--delete", "--topic", "former", check=True)
+        producer = Producer({"bootstrap.servers": node.bootstrap, "batch.num.messages": 1})
+        for _ in range(2000):  # more requests than a new page gets
+            producer.produce("present", "x")
+        assert producer.flush(60) == 0
+        with RealConsole(tmp_path / "state", "--bootstrap", node.bootstrap, "--live", str(tmp_path / "live")) as console:
+            live(page, console)
+            assert page.request.get(f"{console.address}/api/live/history").json()["skipped"] > 0
+            state = page.get_by_role("region", name="State at the cursor")
+            expect(state).to_contain_text("present")
+            expect(state).not_to_contain_text("former")
+
+
 def test_markup_from_clients_stays_text(broker, console, page):
     live(page, console)
     write(broker, "markup", MARKUP, MARKUP, **{"client.id": MARKUP})

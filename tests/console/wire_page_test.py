@@ -220,3 +220,37 @@ def test_console_without_a_recording_says_how_to_get_one(console):
     console.missing.add("/api/live/history")
     console.open("/")
     expect(console.page.get_by_text("./lab tap HOST:PORT")).to_be_visible()
+
+
+def test_a_deleted_topic_is_drawn_only_before_its_deletion(console):
+    made = Recording(topic="former")
+    made.produce(["old"])
+    made.wait(400)
+    made.topic, made.end = "present", 0
+    made.produce(["new"])
+    made.wait(400)
+    refused = {"name": "present", "error_code": 29}
+    made.exchange("DeleteTopics", {}, {"responses": [{"name": "former", "error_code": 0}, refused]}, verb="Delete")
+    console.answers["/api/live/history"] = made.message()
+    console.open("/")
+    topics = console.page.locator(".state h2", has_text="partition")
+    expect(topics).to_contain_text(["present"])
+    expect(topics).to_have_count(1)
+    console.page.keyboard.press("ArrowLeft")
+    expect(topics).to_contain_text(["former", "present"])
+
+
+def test_the_newest_clients_have_the_lanes_and_keep_their_letters(console):
+    made = Recording()
+    for number in range(10):
+        made.produce(["old"], client_id=f"client-{number}")
+        made.wait(400)
+    console.answers["/api/live/history"] = made.message()
+    console.open("/")
+    lanes = console.page.locator(".strip text.strong title")
+    kept = [f"{letter} client-{number}" for number, letter in enumerate("BCDEFG", 4)]
+    expect(lanes).to_have_text(["A client-3", *kept, "+ 3 other clients"])
+    since = made.now
+    made.produce(["new"], client_id="mine")
+    console.send(**made.message(since))
+    expect(lanes).to_have_text(["A mine", *kept, "+ 4 other clients"])

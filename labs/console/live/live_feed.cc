@@ -37,6 +37,12 @@ bool asks_for_names(const evidence::Entry& request) {
   return api == kafka::ApiKey::Metadata || api == kafka::ApiKey::CreateTopics;
 }
 
+// Without this request, the page would draw the last state of a deleted topic.
+bool deletes_topics(const evidence::Entry& entry) {
+  return entry.type == evidence::Type::Request &&
+         api_of_request(entry) == kafka::ApiKey::DeleteTopics;
+}
+
 bool is_about_nodes(const evidence::Entry& entry) {
   const evidence::StateKind kind = evidence::kind_of(entry.text);
   // Of the quorum's events a browser gets only the roles, but the story needs the others.
@@ -211,7 +217,8 @@ class LiveFeed::Recording {
     auto batch = std::make_shared<LiveBatch>(LiveBatch{.is_routine = true});
     for (size_t i = 0; i < entries.size(); ++i) {
       const bool is_shown = i >= (is_routine[i] ? routine_from : shown_from) ||
-                            is_about_nodes(entries[i]) || states.contains(i);
+                            is_about_nodes(entries[i]) || deletes_topics(entries[i]) ||
+                            states.contains(i);
       if (!is_shown && !is_needed_later(entries[i], is_routine[i])) {
         ++batch->skipped;
       } else if (!is_known(entries[i])) {

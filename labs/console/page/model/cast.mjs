@@ -1,11 +1,12 @@
 // Cast: who takes part in a recording. Nodes, the clients of the reader's programs, and the lab
-// itself, which prepares topics. Each client has a letter and a hue; its letter never changes while
-// a live recording grows, because `known` is the cast of the last drawing.
+// itself, which prepares topics. Each client has a letter and a hue; its letter does not change while
+// it has a lane in a live recording, because `known` is the cast of the last drawing.
 import { replicaOf } from './messages.mjs';
 import { isInternal } from './text.mjs';
 
 const lanes_max = 8;  // more clients than that share the last lane
 const hues = 5;
+const lane_kept_us = 5_000_000;  // so that many busy clients do not take turns in the lanes
 
 // A live recording does not say which nodes are controllers: those that talk as such.
 function votersIn(entries) {
@@ -21,9 +22,24 @@ export function noteSpeaker({ who, frames }, exchanges) {
   });
 }
 
+// The clients that spoke last, by lane. A client keeps the lane that it had in the last drawing.
+function newestClients(names, rows, known) {
+  const heard = new Map();
+  rows.forEach(({ who, is_routine: isRoutine, time_us: time, last_us: last = time }) => {
+    if (who && !isRoutine) heard.set(who, Math.max(last, heard.get(who) ?? 0));
+  });
+  const before = known?.lanes.slice(0, lanes_max - 1) ?? [];
+  const sharing = new Set(known?.names.filter((name) => !known.lanes.includes(name)));
+  const rank = (name) => (heard.get(`c:${name}`) ?? 0) + (sharing.has(name) ? 0 : lane_kept_us);
+  const newest = names.toSorted((a, b) => rank(b) - rank(a)).slice(0, lanes_max - 1);
+  const entering = newest.filter((name) => !before.includes(name));
+  return newest.map((_, lane) => (newest.includes(before[lane]) ? before[lane] : entering.pop()));
+}
+
 export class Cast {
   constructor(document, exchanges, known) {
-    const { run, story, entries } = document;
+    const { run, story, entries, isLive } = document;
+    this.isLive = isLive;
     this.roles = run?.nodes ?? [];
     // What the lab did has node 0; so has a broker that is alone, and one with the id 0.
     this.nodesSeen = new Set();
@@ -36,7 +52,7 @@ export class Cast {
     this.actors = new Map();
     this.members = new Map();  // a group member's id -> its actor's id
     this.addNodes();
-    this.addSpeakers(story, exchanges, known?.names ?? []);
+    this.addSpeakers(story, exchanges, known);
   }
 
   get all() { return [...this.actors.values()]; }
@@ -60,14 +76,18 @@ export class Cast {
   }
 
   addSpeakers({ clients = [], rows }, exchanges, known) {
-    const names = new Set([...known, ...clients]);
+    const names = new Set([...known?.names ?? [], ...clients]);
     rows.forEach((row) => noteSpeaker(row, exchanges));
     for (const speaker of new Set(Array.from(exchanges.values(), (entry) => entry.speaker))) {
       if (speaker?.startsWith('c:')) names.add(speaker.slice(2));
       if (speaker === 'lab') this.addLab();
     }
     this.names = [...names];
-    this.names.forEach((name, place) => this.addClient(name, place));
+    if (names.size <= lanes_max) this.lanes = this.names;
+    else this.lanes = this.isLive ? newestClients(this.names, rows, known) : this.names.slice(0, lanes_max - 1);
+    this.lanes.forEach((name, lane) => this.addClient(`c:${name}`, name, String.fromCharCode(65 + lane), lane));
+    const rest = names.size - this.lanes.length;
+    if (rest > 0) this.addClient('others', `${rest} other clients`, '+', this.lanes.length);
     exchanges.forEach((entry) => this.note(entry));
   }
 
@@ -75,18 +95,8 @@ export class Cast {
     this.actors.set('lab', { id: 'lab', name: 'the lab', short: '·', isLab: true });
   }
 
-  addClient(name, place) {
-    const shares = this.names.length > lanes_max && place >= lanes_max - 1;
-    const id = shares ? 'others' : `c:${name}`;
-    if (this.actors.has(id)) return;
-    const rest = this.names.length - lanes_max + 1;
-    this.actors.set(id, {
-      id,
-      name: shares ? `${rest} other clients` : name,
-      short: shares ? '+' : String.fromCharCode(65 + place),
-      hue: place % hues,
-      isClient: true,
-    });
+  addClient(id, name, short, lane) {
+    this.actors.set(id, { id, name, short, hue: lane % hues, isClient: true });
   }
 
   note(entry) {

@@ -6,6 +6,7 @@
 //
 // Rows come with their entries, and again when they grow (labs/grader/story/live_story.h).
 import { noteSpeaker } from './cast.mjs';
+import { deletedIn } from './messages.mjs';
 import { isInternal } from './text.mjs';
 
 const entries_max = 3000;
@@ -21,6 +22,7 @@ function subjectOf(entry) {
   }
   if (entry.kind === 'deed') return `deed|${entry.time_us}`;
   if (entry.kind !== 'exchange' || entry.response?.error_code) return undefined;
+  if (entry.api === 'DeleteTopics') return `deleted|${deletedIn(entry)}`;
   const { group_id: group, assignments, topics } = entry.request ?? {};
   if (entry.api === 'SyncGroup' && assignments?.length > 0) return `assigned|${group}`;
   if (entry.api !== 'OffsetCommit' || topics?.length !== 1 || topics[0].partitions?.length !== 1) {

@@ -101,6 +101,10 @@ export function committedIn(exchange) {
     }));
 }
 
+// The topics that a DeleteTopics request has deleted.
+export const deletedIn = (exchange) =>
+  (exchange.response?.responses ?? []).filter((topic) => !topic.error_code).map(topicOf);
+
 // A follower or a controller says which replica it is; a client is none: -1.
 export const replicaOf = (exchange) =>
   exchange.request?.replica_state?.replica_id ?? exchange.request?.replica_id ?? -1;

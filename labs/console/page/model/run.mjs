@@ -36,7 +36,7 @@ export class Run {
     const events = entries.filter((entry) => entry.event);  // most entries are none
     const exchanges = new Map();
     entries.forEach((entry) => entry.kind === 'exchange' && exchanges.set(entry.frame, entry));
-    this.cast = new Cast({ run, story, entries }, exchanges, known);
+    this.cast = new Cast({ run, story, entries, isLive: this.isLive }, exchanges, known);
     const deaths = story.rows.filter((row) => row.killed).map(({ time_us, killed }) =>
       ({ kind: 'program', is: 'killed', time_us, actors: killed }));
     this.timeline = new Timeline(entries, events, deaths, this.cast);

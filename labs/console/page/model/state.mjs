@@ -4,7 +4,7 @@
 // A log is a list of segments: records that one Produce request wrote, in the order of offsets:
 //   { from, to, who, frame, records, transaction }   who and frame are missing for unknown writers
 import { onGroups } from './groups.mjs';
-import { committedIn, placeOf, producedIn, replicaOf, topicOf } from './messages.mjs';
+import { committedIn, deletedIn, placeOf, producedIn, replicaOf, topicOf } from './messages.mjs';
 
 const after_append = new Set([7, 20]);  // errors that leave the records in the log
 const waiting_max = 100;                // batches that a log has not appended yet
@@ -265,6 +265,14 @@ State.prototype.answers = {
   },
   Metadata({ response: { brokers } }) {
     if (this.cast.isLiveCluster && brokers?.length > 0) this.listed = brokers.map((broker) => broker.node_id);
+  },
+  // A finished run keeps its deleted topics, because its verdict may be about their records.
+  DeleteTopics(entry) {
+    if (!this.cast.isLive) return;
+    const deleted = new Set(deletedIn(entry));
+    for (const { place, topic } of this.partitions.values()) {
+      if (deleted.has(topic)) this.partitions.delete(place);
+    }
   },
   OffsetCommit(entry) {
     this.commit(entry);

@@ -30,7 +30,7 @@ export function stateView(player) {
   const { run, beat } = player;
   const state = run.stateAt(beat.settled);
   const marked = marksOf(beat);
-  const topics = topicsOf(run);
+  const topics = topicsOf(run, state);
   return h('div', { drawn: measured('state') },
     pictures(player, marked.marked, sizeOf('state').width),
     run.cast.isCluster && quorumAtCursor(player, state),
@@ -56,11 +56,12 @@ function readMarks(beat) {
   return { marked, known: new Set(known) };
 }
 
-function topicsOf(run) {
+// A topic that is deleted later is only in the state at the cursor.
+function topicsOf(run, state = run.last) {
   const topics = new Map();
   const pictured = picturedIn(run);
   let rails = 0;
-  for (const partition of run.last.partitions.values()) {
+  for (const partition of new Map([...state.partitions, ...run.last.partitions]).values()) {
     if (pictured.has(partition.place)) continue;
     const isWritten = [...partition.logs.values()].some((log) => log.end > 0);
     if (isInternal(partition.topic) || !isWritten || ++rails > rails_max) continue;
