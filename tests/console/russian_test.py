@@ -6,6 +6,7 @@ import pytest
 from experiment_page import SLOW, button, picture
 from playwright.sync_api import expect
 from real_console import lab_command, three_nodes
+from recordings import Recording
 
 from support.consoles import Requests
 
@@ -30,6 +31,22 @@ NAMES = re.compile(
 def assert_russian(page, name):
     picture(page, f"ru-{name}")
     assert sorted({text for text in page.evaluate(TEXTS) if re.search("[A-Za-z]{2}", NAMES.sub("", text))}) == []
+
+
+@pytest.mark.parametrize("address", ["/", "/experiments", "/schemas"])
+def test_the_header_fits_800_pixels(address, console):
+    made = Recording()
+    made.produce(["one"])
+    console.answers["/api/live/history"] = made.message()
+    console.answers["/api/console"] |= {"language": "ru", "read_only": address == "/schemas"}
+    console.answers["/api/diagnoses"]["clients"] = [{"count": 25}]
+    page = console.page
+    page.set_viewport_size({"width": 800, "height": 700})
+    console.open(address)
+    expect(page.get_by_role("banner")).to_contain_text("25 клиентов")
+    assert page.evaluate("document.documentElement.scrollWidth") == 800
+    assert page.locator("header .about").evaluate("(about) => about.scrollWidth <= about.clientWidth")
+    picture(page, f"ru-header-{address[1:]}")
 
 
 @pytest.mark.timeout(600)
