@@ -87,7 +87,10 @@ bool diagnose_silence(const Model& model, const Dropout& dropout, const Join& jo
 void diagnose_dropout(const Model& model, const Dropout& dropout, const Join& join,
                       Finding& finding) {
   constexpr int32_t batch_ms = 2000;  // all other parcels together take less
-  if (join.rebalance_timeout_ms <= slow_ms + (dropout.has_left ? batch_ms : 0)) {
+  // aiokafka sends its session timeout as the rebalance timeout, and leaves if it does not poll.
+  const bool is_aiokafka = model.client == Client::Aiokafka;
+  if ((dropout.has_left || !is_aiokafka) &&
+      join.rebalance_timeout_ms <= slow_ms + (dropout.has_left ? batch_ms : 0)) {
     finding.saw =
         msg("{}; its {} set a limit of {} ms", finding.saw, join.request, join.rebalance_timeout_ms);
     finding.advice =
@@ -108,6 +111,11 @@ void diagnose_dropout(const Model& model, const Dropout& dropout, const Join& jo
     finding.advice =
         msg("the coordinator got no heartbeat in that time. Set {} to a third of it or less",
             heartbeat_interval);
+    if (is_aiokafka) {
+      finding.advice =
+          msg("{}. Pack with await asyncio.sleep(), because time.sleep() stops the heartbeats",
+              finding.advice);
+    }
   }
 }
 
