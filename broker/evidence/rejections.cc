@@ -91,6 +91,13 @@ std::optional<Rejection> ProgramFaults::reject_batch(const Fault& fault, int64_t
   }
   for (int64_t requests = 1; const auto& [rank, batch] : in_listed_order) {
     if (tries.count == 0) {
+      // The loss of a copy would not show. Only a plan with `reject` knows the handled values.
+      const auto is_handled = [&, &topic = batch->topic](const auto& value) {
+        return !value.second && handled_.contains({topic, value.first});
+      };
+      if (!batch->values.empty() && std::ranges::all_of(batch->values, is_handled)) {
+        continue;
+      }
       seen += fault.count == FaultCount::Records ? batch->records : std::exchange(requests, 0);
       first = *batch;
     }

@@ -315,6 +315,24 @@ TEST(Rejections, ACopyOfAStoredValueIsNotRejected) {
   EXPECT_TRUE(is_rejected("b"));
 }
 
+TEST(Rejections, ACopyIsNotRejectedInOnePartitionEither) {
+  const FaultPlan plan = plan_of(
+      "reject writing other; error POLICY_VIOLATION Produce of out at request 2 in one partition");
+  ProgramFaults faults(plan);
+  const auto is_rejected = [&](std::string_view value) {
+    BatchBuilder builder;
+    builder.add(0, std::nullopt, bytes_of(value));
+    const Bytes batch = builder.build();
+    const Sent sent(ProduceRequest{.topic_data = {{.name = "out",
+                                                   .partition_data = {{0, Records::of(batch)}}}}},
+                    7);
+    return faults.rejection_of(1, sent).has_value();
+  };
+  EXPECT_FALSE(is_rejected("a"));
+  EXPECT_FALSE(is_rejected("a"));
+  EXPECT_TRUE(is_rejected("b"));
+}
+
 TEST(Rejections, TimesCountsTheTriesOfOneStart) {
   const FaultPlan plan = plan_of("reject writing out times 2");
   ProgramFaults faults(plan);
