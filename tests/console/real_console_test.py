@@ -132,7 +132,7 @@ def test_record_leads_to_its_request_with_the_keyboard_only(broker, console, pag
     page.keyboard.type("journey")
     press_until_focused(page, page.get_by_role("link", name="journey"))
     page.keyboard.press("Enter")
-    expect(page.get_by_text("value of the journey")).to_be_visible()
+    expect(page.get_by_role("table").get_by_text("value of the journey")).to_be_visible()
     press_until_focused(page, page.get_by_role("link", name="Produce"))
     page.keyboard.press("Enter")
     expect(page.locator(".beat.here")).to_contain_text("Produce journey[0]")
