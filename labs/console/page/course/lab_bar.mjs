@@ -3,7 +3,7 @@ import { t } from '../labels.mjs';
 import { menu } from '../parts/menu.mjs';
 import { h } from '../view.mjs';
 import { folderPanel } from './panels.mjs';
-import { nextAfter } from './short_path.mjs';
+import { nextAfter } from './path.mjs';
 import { stepRow } from './step_view.mjs';
 import { duration, outcomeOf, stateWord } from './words.mjs';
 

@@ -10,7 +10,7 @@ import { h } from '../view.mjs';
 import { checksView } from './checklist.mjs';
 import { folding } from './folding.mjs';
 import { runsPanel } from './panels.mjs';
-import { onward } from './short_path.mjs';
+import { onward } from './path.mjs';
 import { announcement, capitalized, plainOutput } from './words.mjs';
 
 /** @typedef {import('./types.mjs').Lab} Lab */

@@ -7,7 +7,7 @@ import { answers_file, answersForm } from './answers_form.mjs';
 import { codeBlock } from './article.mjs';
 import { checksView } from './checklist.mjs';
 import { hintsPanel } from './panels.mjs';
-import { onward } from './short_path.mjs';
+import { onward } from './path.mjs';
 
 /** @typedef {import('./types.mjs').Lab} Lab */
 /** @typedef {import('./types.mjs').LabQuestion} LabQuestion */

@@ -1,6 +1,6 @@
 // Labs: /labs. The chapters of the course, the reader's progress, and the lab to do next.
 import { CoursePlace } from '../course/course_place.mjs';
-import { choosing } from '../course/short_path.mjs';
+import { choosing } from '../course/path.mjs';
 import { duration, stateWord } from '../course/words.mjs';
 import { t, withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
