@@ -15,8 +15,8 @@
 namespace kraftlab::console {
 
 // Blocks until the program has ended. Throws a Refusal if it cannot start or takes too long.
-inline ProgramOutput run_labs_program(const Command& command) {
-  constexpr std::chrono::seconds time_max(60);
+inline ProgramOutput run_labs_program(const Command& command,
+                                      std::chrono::seconds time_max = std::chrono::seconds(60)) {
   const std::string& program = command.arguments.at(0);
   if (access(program.c_str(), X_OK) != 0) {
     throw Refusal(500, fmt::format("{} cannot be started: {}", program, std::strerror(errno)),
