@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "broker/base/text.h"
-#include "labs/grader/course/chapters.h"
+#include "labs/grader/course/path.h"
 #include "labs/grader/course/current_lab.h"
 #include "labs/grader/run/run.h"
 #include "labs/local/os/installation.h"
@@ -154,7 +154,8 @@ Result<std::string> select_lab(const Places& places, const std::string& wanted) 
     return lab->id;
   }
   const auto chapters = TRY(load_chapters(places.labs()));
-  const LabFiles* next = next_lab(chapters, progress_of(places));
+  const Path path = TRY(load_path(places.labs(), chapters));
+  const LabFiles* next = lab_to_take(path, chapters, progress_of(places));
   const std::string command =
       next != nullptr ? adapted("./lab start {}", next->id) : adapted("./lab list");
   return kafka::fail(kafka::ErrorCode::InvalidRequest,

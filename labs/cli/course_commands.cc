@@ -15,6 +15,7 @@
 #include "labs/cli/work_texts.h"
 #include "labs/grader/course/chapters.h"
 #include "labs/grader/course/jdk.h"
+#include "labs/grader/course/path.h"
 #include "labs/grader/course/solution_client.h"
 #include "labs/grader/run/run.h"
 #include "labs/grader/verdict/rule.h"
@@ -139,6 +140,29 @@ Message time_of(int minutes) {
   return minutes < 2 * hour ? msg("{} min", minutes) : msg("{} h", minutes / hour);
 }
 
+// One row for each step, with a mark at the next one.
+void print_path(const Places& places, const Path& path, const Progress& progress) {
+  if (path.steps.empty()) {
+    return;
+  }
+  const Translation words = translation_of(places);
+  const auto done = std::ranges::count_if(
+      path.steps, [&](const PathStep& step) { return progress.passed(step.id); });
+  fmt::print("\n{}\n", words(msg("The path: {} of {} done. ./lab console shows it in your browser.",
+                                 done, path.steps.size())));
+  const PathStep* next = next_step(path, progress);
+  constexpr size_t title_column = 17;
+  for (const PathStep& step : path.steps) {
+    const Message kind = step.lab != nullptr  ? msg("lab {}", step.id)
+                         : step.kind == StepKind::Drill ? msg("drill")
+                                                        : msg("experiment");
+    const std::string title = fmt::format("{} ({})", translation_of(places, step.lab)(step.title),
+                                          words(time_of(step.minutes)));
+    fmt::print("{} {}{}\n", progress.passed(step.id) ? "✓" : &step == next ? "→" : " ",
+               padded(words(kind), title_column - 2), folded(title, columns_of_output(), title_column));
+  }
+}
+
 // A lab's row in what a teacher gets.
 struct Row {
   std::string id;
@@ -157,7 +181,7 @@ std::vector<Row> rows_of(const Places& places, const std::vector<Chapter>& chapt
   const Progress progress = progress_of(places);
   std::vector<Row> rows;
   for (const Chapter& chapter : chapters) {
-    for (const auto& [lab, minutes, is_on_short_path] : chapter.labs) {
+    for (const auto& [lab, minutes] : chapter.labs) {
       const Passed passed = progress.first_pass(lab.id);
       rows.push_back({lab.id, lab.name, lab.title, state_of(places, progress, lab), passed.at,
                       passed.run, static_cast<int>(progress.hints_read(lab.id).size()), chapter.title, minutes});
@@ -184,27 +208,24 @@ int list_labs(const Places& places, bool json) {
   if (!chapters) {
     return refuse(chapters.error().message);
   }
+  const auto path = load_path(places.labs(), *chapters);
+  if (!path) {
+    return refuse(path.error().message);
+  }
   const Progress progress = progress_of(places);
   const Translation words = translation_of(places);
   constexpr size_t title_column = 31;
-  std::vector<std::string> short_path_ids;
   for (const Chapter& chapter : *chapters) {
     fmt::print("{}\n", words(chapter.title));
-    for (const auto& [lab, minutes, is_on_short_path] : chapter.labs) {
-      if (is_on_short_path) {
-        short_path_ids.push_back(lab.id);
-      }
+    for (const auto& [lab, minutes] : chapter.labs) {
       const std::string title = translation_of(places, &lab)(lab.title);
       const std::string time = minutes > 0 ? fmt::format(" ({})", words(time_of(minutes))) : "";
       fmt::print("{}  {}{:<18}{}\n", lab.id, padded(words(state_of(places, progress, lab)), 9),
                  lab.name, folded(title + time, columns_of_output(), title_column));
     }
   }
-  if (!short_path_ids.empty()) {
-    fmt::print("\n{}\n", words(msg("The short path: {}",
-                                   fmt::format("{}", fmt::join(short_path_ids, ", ")))));
-  }
-  const LabFiles* next = next_lab(*chapters, progress);
+  print_path(places, *path, progress);
+  const LabFiles* next = lab_to_take(*path, *chapters, progress);
   fmt::print("\n{}\n", words(next != nullptr ? msg("Next: {}", adapted("./lab start {}", next->id))
                                              : msg("All passed.")));
   return 0;
@@ -320,8 +341,13 @@ int export_progress(const Places& places, const std::string& format) {
  {"chapter", row.chapter},
  {"minutes", row.minutes}});
   }
-  const LabFiles* next = next_lab(*chapters, progress_of(places));
-  fmt::print("{}\n", nlohmann::json{{"version", 1}, {"labs", labs}, {"next", next != nullptr ? next->id : ""}}.dump(
+  const auto path = load_path(places.labs(), *chapters);
+  if (!path) {
+    return refuse(path.error().message, true);
+  }
+  const Progress progress = progress_of(places);
+  const LabFiles* next = next_lab(*chapters, progress);
+  fmt::print("{}\n", nlohmann::json{{"version", 1}, {"labs", labs}, {"path", json_of(*path, progress)["steps"]}, {"next", next != nullptr ? next->id : ""}}.dump(
                          2, ' ', false, nlohmann::json::error_handler_t::replace));
   return 0;
 }

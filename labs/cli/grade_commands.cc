@@ -15,7 +15,7 @@
 #include "labs/cli/grade_progress.h"
 #include "labs/cli/run_status.h"
 #include "labs/cli/try_command.h"
-#include "labs/grader/course/chapters.h"
+#include "labs/grader/course/path.h"
 #include "labs/grader/course/first_answers.h"
 #include "labs/grader/course/mistake.h"
 #include "labs/grader/course/startable.h"
@@ -260,33 +260,29 @@ int report_no_sandbox(const Places& places, const Graded& graded, const GradeOpt
   return exit_status(verdict.outcome);
 }
 
-// Where the short path leaves the order of the course.
-Message short_path_after(const std::vector<Chapter>& chapters, const std::string& id, const LabFiles* next) {
-  bool is_on_path = false;
-  for (const Chapter& chapter : chapters) {
-    for (const ChapterLab& one : chapter.labs) {
-      if (is_on_path && one.is_on_short_path) {
-        return next == &one.files ? Message()
-                                  : msg("The short path: {}", adapted("./lab start {}", one.files.id));
-      }
-      is_on_path = is_on_path || (one.is_on_short_path && one.files.id == id);
-    }
+// The next lab, and before it the path's next step if that is in the browser.
+Result<Message> ways_after(const Places& places, const std::string& lab) {
+  const auto chapters = TRY(load_chapters(places.labs()));
+  const Path path = TRY(load_path(places.labs(), chapters));
+  const Progress progress = progress_of(places);
+  const LabFiles* next = lab_to_take(path, chapters, progress, lab);
+  const std::string onward = next != nullptr ? adapted("./lab start {}: {}", next->id,
+                                                       translation_of(places, next)(next->title))
+                                             : adapted("./lab list");
+  const PathStep* step = path.has(lab) ? next_step(path, progress, lab) : nullptr;
+  if (step == nullptr || step->lab != nullptr) {
+    return verbatim(onward);
   }
-  return is_on_path ? msg("The short path: {}", adapted("./lab switch two-brokers")) : Message();
+  return msg("in the browser (./lab console): {}   ·   {}", translation_of(places)(step->title), onward);
 }
 
 VerdictLine next_after(const Places& places, const Graded& graded) {
   const Message solutions = progress_of(places).passed(graded.lab.id)  // not after --solution
                                 ? msg("./lab solution {}: reference solutions", graded.lab.id)
                                 : Message();
-  const auto chapters = load_chapters(places.labs());  // if that fails, ./lab list says why
-  const LabFiles* next =
-      chapters ? next_lab(*chapters, progress_of(places), graded.lab.id) : nullptr;
-  const std::string onward = next != nullptr ? adapted("./lab start {}: {}", next->id,
-                                                       translation_of(places, next)(next->title))
-                                             : adapted("./lab list");
-  const Message path = chapters ? short_path_after(*chapters, graded.lab.id, next) : Message();
-  return {msg("next"), joined({verbatim(onward), path, solutions}, "   ·   ")};
+  // If chapters.toml cannot be read, ./lab list says why.
+  const Message ways = ways_after(places, graded.lab.id).value_or(verbatim(adapted("./lab list")));
+  return {msg("next"), joined({ways, solutions}, "   ·   ")};
 }
 
 // Files that have failed may pass by luck. Then they must also pass on that seed and on new ones.

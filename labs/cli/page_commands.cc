@@ -1,6 +1,7 @@
 #include "labs/cli/page_commands.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/prctl.h>
 
 #include <algorithm>
@@ -18,9 +19,9 @@
 #include "labs/cli/python_client.h"
 #include "labs/cli/quiz.h"
 #include "labs/cli/work_texts.h"
-#include "labs/grader/course/chapters.h"
 #include "labs/grader/course/client_text.h"
 #include "labs/grader/course/current_lab.h"
+#include "labs/grader/course/path.h"
 #include "labs/grader/course/solution_client.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/verdict/rule.h"
@@ -69,6 +70,7 @@ class CoursePage {
         asked_(std::move(asked)),
         catalog_(or_page_refusal(load_catalog(places_.labs()), 500)),
         chapters_(or_page_refusal(load_chapters(places_.labs()), 500)),
+        path_(or_page_refusal(load_path(places_.labs(), chapters_), 500)),
         progress_(progress_of(places_)) {
     places_.language = language_of(word("lang"));
   }
@@ -77,6 +79,9 @@ class CoursePage {
     const std::string what = word("what");
     if (what == "answer") {
       return store_answer();
+    }
+    if (what == "path") {
+      return path(word("done").empty() ? progress_ : with_experiment_done(word("done")));
     }
     nlohmann::json answer = what == "chapters"    ? chapters()
                             : what == "state"     ? state()
@@ -118,11 +123,11 @@ class CoursePage {
                               {"state", state.empty() ? "new" : state},
                               {"hints_read", progress_.hints_read(lab.id).size()}};
     for (const Chapter& chapter : chapters_) {
-      for (const auto& [files, minutes, is_on_short_path] : chapter.labs) {
+      for (const auto& [files, minutes] : chapter.labs) {
         if (files.id == lab.id) {
           summary.update({{"chapter", words(chapter.title)},
                           {"minutes", minutes},
-                          {"short", is_on_short_path}});
+                          {"short", path_.has(lab.id)}});
         }
       }
     }
@@ -164,18 +169,45 @@ class CoursePage {
     return html_of_markdown(with_embedded_diagrams(markdown, places_, folder));
   }
 
-  // Behind this lab, if that is on it.
-  const LabFiles* next_on_short_path(const LabFiles& after) const {
-    bool is_behind = false;
-    for (const Chapter& chapter : chapters_) {
-      for (const ChapterLab& one : chapter.labs) {
-        if (is_behind && one.is_on_short_path && !progress_.passed(one.files.id)) {
-          return &one.files;
-        }
-        is_behind = is_behind || (one.is_on_short_path && one.files.id == after.id);
+  Progress with_experiment_done(const std::string& id) const {
+    if (std::ranges::count(path_.experiments, id) == 0) {
+      throw PageRefusal{.status = 404,
+                        .error = fmt::format("there is no experiment '{}'", id),
+                        .next = fmt::format("use one of {}", fmt::join(path_.experiments, ", "))};
+    }
+    Progress progress = progress_;
+    if (!progress.passed(id) && !progress.note_passed(id, "")) {
+      throw PageRefusal{.status = 500, .error = "cannot write to " + places_.state.string()};
+    }
+    return progress;
+  }
+
+  // The languages in which each lab of the path has a starter.
+  std::vector<std::string> starters_on_path() const {
+    std::optional<std::vector<std::string>> common;
+    for (const PathStep& step : path_.steps) {
+      if (step.lab != nullptr) {
+        std::vector<std::string> own = starters_of(*step.lab);
+        std::erase_if(own,
+                      [&](const auto& id) { return common && !std::ranges::count(*common, id); });
+        common = std::move(own);
       }
     }
-    return nullptr;
+    return common.value_or(std::vector<std::string>());
+  }
+
+  nlohmann::json path(const Progress& progress) const {
+    nlohmann::json answer = json_of(path_, progress);
+    answer["starters"] = nlohmann::json::array();
+    for (const std::string& id : starters_on_path()) {
+      answer["starters"].push_back({{"id", id}, {"name", name_of_starter(id)}});
+    }
+    for (size_t i = 0; i < path_.steps.size(); ++i) {
+      if (const LabFiles* lab = path_.steps[i].lab) {
+        answer["steps"][i]["title"] = translation_of(places_, lab)(lab->title);
+      }
+    }
+    return answer;
   }
 
   nlohmann::json summary_or_null(const LabFiles* lab) const {
@@ -238,19 +270,33 @@ class CoursePage {
     return stages;
   }
 
-  nlohmann::json starters(const LabFiles& lab) const {
+  std::string name_of_starter(const std::string& id) const {
     const std::string names = command_text(command_table(places_), "--in", "names");
+    for (const std::string& pair : split_at(' ', names)) {
+      if (pair.starts_with(id + "=")) {
+        return pair.substr(id.size() + 1);
+      }
+    }
+    return static_cast<char>(std::toupper(id.front())) + id.substr(1);
+  }
+
+  nlohmann::json starters(const LabFiles& lab) const {
     nlohmann::json starters = nlohmann::json::array();
     for (const std::string& id : starters_of(lab)) {
-      std::string name = static_cast<char>(std::toupper(id.front())) + id.substr(1);
-      for (const std::string& pair : split_at(' ', names)) {
-        name = pair.starts_with(id + "=") ? pair.substr(id.size() + 1) : name;
-      }
       const auto usable = starter_of(lab, id);
-      starters.push_back(
-          {{"id", id}, {"name", name}, {"trouble", usable ? "" : usable.error().message}});
+      starters.push_back({{"id", id},
+                          {"name", name_of_starter(id)},
+                          {"trouble", usable ? "" : usable.error().message}});
     }
     return starters;
+  }
+
+  // The first language in `in` for which the lab has a starter, or else the lab's usual one.
+  fs::path wanted_starter(const LabFiles& lab) const {
+    const std::vector<std::string> wanted = split_at(',', word("in"));
+    const auto found = std::ranges::find_first_of(wanted, starters_of(lab));
+    return found != wanted.end() ? lab.folder / "app" / *found
+                                 : starter_of(lab, "").value_or(fs::path());
   }
 
   // What ./lab would install before it starts or grades this lab. Only a terminal can allow that.
@@ -286,10 +332,7 @@ class CoursePage {
     const fs::path work = work_of(files);
     const bool is_begun = fs::exists(work);
     const nlohmann::json choices = starters(files);
-    const bool has_wanted = std::ranges::any_of(
-        choices, [&](const nlohmann::json& one) { return one.at("id") == word("in"); });
-    const fs::path starter =
-        has_wanted ? files.folder / "app" / word("in") : starter_of(files, "").value_or(fs::path());
+    const fs::path starter = wanted_starter(files);
     const OfferedHints offered = hints_of(places_, files);
     std::vector<std::string> hints;
     for (const std::string& hint : std::span(offered.texts).first(offered.open)) {
@@ -320,7 +363,7 @@ class CoursePage {
          {"hint_rule", offered.rule},
          {"hint_step", offered.step},
          {"reading", reading},
-         {"next_on_short_path", summary_or_null(next_on_short_path(files))},
+         {"next_on_short_path", summary_or_null(lab_behind(path_, progress_, files.id))},
          {"next", summary_or_null(next_lab(chapters_, progress_, files.id))}});
     return answer;
   }
@@ -343,6 +386,7 @@ class CoursePage {
   nlohmann::json asked_;
   std::vector<LabFiles> catalog_;
   std::vector<Chapter> chapters_;
+  Path path_;
   Progress progress_;
 };
 

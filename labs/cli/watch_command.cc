@@ -11,7 +11,7 @@
 
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
-#include "labs/grader/course/chapters.h"
+#include "labs/grader/course/path.h"
 #include "labs/grader/course/solution_client.h"
 #include "labs/local/os/folder_watch.h"
 #include "labs/local/os/keyboard.h"
@@ -121,7 +121,8 @@ class Watcher {
   // Begins it in the language of this one, if it has such a starter.
   Result<> go_to_next_lab() {
     const auto chapters = TRY(load_chapters(places_.labs()));
-    const LabFiles* next = next_lab(chapters, progress_of(places_), lab_.id);
+    const Path path = TRY(load_path(places_.labs(), chapters));
+    const LabFiles* next = lab_to_take(path, chapters, progress_of(places_), lab_.id);
     if (next == nullptr) {
       fmt::print("{}\n", words_(msg("All other labs are passed.")));
       return {};

@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import pty
+import re
 import select
 import shutil
 import signal
@@ -18,7 +19,8 @@ from support.folders import BUILD, ROOT
 from support.grading import LABS, kraftlab
 from support.learner import environment_of
 
-CHAPTERS = tomllib.loads((ROOT / "labs/chapters.toml").read_text())["chapters"]
+COURSE = tomllib.loads((ROOT / "labs/chapters.toml").read_text())
+CHAPTERS = COURSE["chapters"]
 IDS = {lab["id"] for _, lab in LABS}
 ORDER = [lab["id"] for chapter in CHAPTERS for lab in chapter["labs"] if lab["id"] in IDS]
 
@@ -45,8 +47,48 @@ def test_each_lab_has_one_chapter_and_a_time(tmp_path):
     assert all(lab["minutes"] > 0 for lab in json.loads(kraftlab(tmp_path, "list", "--json").stdout)["labs"])
 
 
-def test_the_next_lab_follows_the_chapters_and_not_the_numbers(tmp_path):
-    mark_passed(tmp_path, *ORDER[: ORDER.index("12") + 1])
+def path_in_list(state):
+    """{the title of each step: its mark}"""
+    rows = kraftlab(state, "list").stdout.split("\nThe path: ")[1].split("\n\n")[0].splitlines()[1:]
+    return {row[17:].rsplit(" (", 1)[0]: row[0] for row in rows}
+
+
+def test_the_list_shows_the_path_with_its_progress(tmp_path):
+    mark_passed(tmp_path, "start-experiment", "partitions-experiment", "01", "02", "delivery-experiment")
+    marks = path_in_list(tmp_path)
+    assert list(marks.items())[:7] == [
+        ("Send a first message", "✓"),
+        ("Where does a record go?", "✓"),
+        ("The first message", "✓"),
+        ("A producer and a consumer", "✓"),
+        ("Keys, partitions, order", "→"),
+        ("Can an order be lost or doubled?", "✓"),
+        ("How does a group share the work?", " "),
+    ]
+    assert kraftlab(tmp_path, "list").stdout.endswith("Next: ./lab start 04\n")
+    listed = json.loads(kraftlab(tmp_path, "list", "--json").stdout)
+    assert [step["id"] for step in listed["path"]] == [step for part in COURSE["path"] for step in part["steps"]]
+    assert [step["done"] for step in listed["path"]] == [mark == "✓" for mark in marks.values()]
+    assert listed["next"] == "03", "scripts rely on the order of the chapters"
+
+
+def test_the_page_has_the_same_experiments_as_the_course():
+    catalog = (ROOT / "labs/console/page/experiments/catalog.mjs").read_text()
+    pattern = r"""id: '(.*)',\s+address: '(.*)',\s+minutes: (\d+),[\s\S]*?question: t\(['"](.*)['"]\)"""
+    listed = [(one["id"], one["address"], str(one["minutes"]), one["title"]) for one in COURSE["experiments"]]
+    assert re.findall(pattern, catalog) == listed[1:]  # the first message has no card
+
+
+@pytest.mark.parametrize("lab, file", [("01", "01-first-message/run"), ("02", "02-first-program/main.cc")])
+def test_a_start_without_a_language_has_the_starter_of_earlier_releases(tmp_path, lab, file):
+    kraftlab(tmp_path, "start", "04", "--in", "python")
+    kraftlab(tmp_path, "start", lab)
+    started = tmp_path / "work" / file
+    assert started.exists() and not started.with_name("main.py").exists()
+
+
+def test_after_the_path_the_next_lab_follows_the_chapters_and_not_the_numbers(tmp_path):
+    mark_passed(tmp_path, *ORDER[: ORDER.index("12") + 1], "13")
     assert kraftlab(tmp_path, "list").stdout.endswith("Next: ./lab start 16\n")
     assert json.loads(kraftlab(tmp_path, "list", "--json").stdout)["next"] == "16"
     mark_passed(tmp_path, *ORDER)
@@ -90,14 +132,15 @@ def test_a_command_without_a_number_means_the_lab_last_named_saved_or_entered(tm
     assert hinted_lab(tmp_path) == "04"
 
 
-def test_a_pass_names_the_next_lab_that_is_not_passed(tmp_path):
-    mark_passed(tmp_path, "02")
+def test_a_pass_names_the_next_step_of_the_path_that_is_not_done(tmp_path):
+    mark_passed(tmp_path, "02", "04")
     kraftlab(tmp_path, "start", "01")
     shutil.copy(ROOT / "labs/01_first_message/author/reference_console/run", tmp_path / "work/01-first-message")
     graded = kraftlab(tmp_path, "grade")
     assert graded.returncode == 0, graded.stdout
-    assert "./lab start 03: Listeners and advertised addresses" in graded.stdout
-    assert "./lab solution 01" in graded.stdout
+    said = " ".join(graded.stdout.split())
+    assert "in the browser (./lab console): Can an order be lost or doubled? · ./lab start 10: Consumer groups" in said
+    assert "./lab solution 01" in said
 
 
 def test_a_pass_offers_the_references_only_if_they_can_be_read(tmp_path):

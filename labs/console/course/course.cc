@@ -9,6 +9,8 @@
 #include "broker/base/text.h"
 #include "labs/console/course/work_files.h"
 #include "labs/console/server/labs_program.h"
+#include "labs/console/server/page_files.h"
+#include "labs/grader/course/path.h"
 #include "labs/grader/model/json_text.h"
 
 namespace kraftlab::console {
@@ -22,6 +24,13 @@ std::string word_field(const json& body, const char* name) {
                   fmt::format("'{}' has to be a word of at most {} letters", name, letters_max));
   }
   return field;
+}
+
+json path_in_page_files() {
+  const auto files = embedded_files();
+  const auto file =
+      std::ranges::find(files, std::string_view("../../chapters.toml"), &EmbeddedFile::name);
+  return json_of(path_of_experiments({file->begin, file->end}), Progress({}));
 }
 
 }  // namespace
@@ -51,6 +60,21 @@ json Course::read(std::string_view what, const Request& request) const {
               {"in", request.parameter("in")},
               {"equipped", request.parameter("equipped")},
               {"text", request.parameter("text")}});
+}
+
+json Course::path(const Request& request) {
+  if (request.method == "GET") {
+    return plan_.program.empty() ? path_in_page_files()
+                                 : ask({{"what", "path"}, {"lang", request.parameter("lang")}});
+  }
+  require_orders();
+  const json body = object_in(request);
+  const std::string done = word_field(body, "done");
+  if (done.empty()) {
+    throw Refusal(400, "'done' has to be the id of an experiment", "GET /api/path lists them");
+  }
+  const std::scoped_lock one_order(progress_mutex_);
+  return ask({{"what", "path"}, {"lang", word_field(body, "lang")}, {"done", done}});
 }
 
 bool Course::is_asked_for(const Request& request) {

@@ -24,6 +24,8 @@ class Course {
 
   // `what`: "chapters", "lab", "solutions" or "note". The query may have `lang`, `in` and `text`.
   json read(std::string_view what, const Request& request) const;
+  // GET and POST /api/path. A console without labs knows only the experiments, and stores nothing.
+  json path(const Request& request);
   // Whether an address of the page is /lab/... or /notes/..., and whether that names something.
   static bool is_asked_for(const Request& request);
   bool has_place(const Request& request) const;
@@ -44,6 +46,7 @@ class Course {
   Plan plan_;
   Grading grading_;
   std::mutex orders_mutex_;
+  std::mutex progress_mutex_;  // not orders_mutex_, which an installation holds for minutes
 };
 
 }  // namespace kraftlab::console

@@ -1,10 +1,10 @@
-# Writes page_files.cc into the build folder: the files below labs/console/page and the catalogs,
-# as bytes of the program.
+# Writes page_files.cc into the build folder: the files below labs/console/page, the catalogs and
+# chapters.toml, as bytes of the program.
 file(GLOB_RECURSE PAGE_FILES CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/labs/console/page
      ${CMAKE_SOURCE_DIR}/labs/console/page/*)
 file(GLOB PAGE_CATALOGS CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/labs/console/page
      ${CMAKE_SOURCE_DIR}/labs/console/*.po)
-list(APPEND PAGE_FILES ${PAGE_CATALOGS})
+list(APPEND PAGE_FILES ${PAGE_CATALOGS} ../../chapters.toml)
 list(SORT PAGE_FILES)
 set(PAGE_BYTES)
 set(PAGE_NAMES)

@@ -18,9 +18,7 @@ Chapter take_chapter(toml::node_view<const toml::node> row, std::vector<LabFiles
     const auto lab =
         std::ranges::find(unplaced, entry["id"].value_or(std::string{}), &LabFiles::id);
     if (lab != unplaced.end()) {
-      chapter.labs.push_back({.files = std::move(*lab),
-                              .minutes = entry["minutes"].value_or(0),
-                              .is_on_short_path = entry["short"].value_or(false)});
+      chapter.labs.push_back({.files = std::move(*lab), .minutes = entry["minutes"].value_or(0)});
       unplaced.erase(lab);
     }
   }

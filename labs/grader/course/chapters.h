@@ -1,4 +1,4 @@
-// Chapters: the way through the course (labs/chapters.toml).
+// Chapters: the order of all labs (labs/chapters.toml). path.h has the way for a new learner.
 #pragma once
 
 #include <filesystem>
@@ -13,7 +13,6 @@ namespace kraftlab {
 struct ChapterLab {
   LabFiles files;
   int minutes = 0;  // an estimate; 0: none
-  bool is_on_short_path = false;
 };
 
 struct Chapter {

@@ -3,6 +3,7 @@
 //
 //   # kraftlab progress 1
 //   passed<TAB>01<TAB>2026-11-21T20:15:00Z<TAB>run id
+//   passed<TAB>id of an experiment or a drill<TAB>2026-11-21T20:15:00Z<TAB>
 //   hint<TAB>01<TAB>2
 //   stage<TAB>18<TAB>4
 //   failed<TAB>13<TAB>13.2
