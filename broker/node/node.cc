@@ -84,7 +84,11 @@ int32_t Node::charge_time(const ReplyTo& to) {
   return parts_->throttle.charge_time(to);
 }
 int32_t Node::throttle(const ReplyTo& to, int32_t by_quota_ms) {
-  return parts_->throttle.before_answer(to, by_quota_ms);
+  const int32_t wait_ms = parts_->throttle.before_answer(to, by_quota_ms);
+  if (wait_ms > 0 && parts_->metrics) {
+    parts_->metrics->requests().note_throttle(to, wait_ms);
+  }
+  return wait_ms;
 }
 FetchSessions& Node::fetch_sessions() {
   return parts_->fetch_sessions;

@@ -14,7 +14,7 @@ from support.clusters import Cluster, broker, controller, wait_until
 from support.folders import ROOT
 from support.grading import skip_without
 from support.metrics import KafkaWithMBeans, address_of, http_get, page_of, scrape, series, with_metrics
-from support.producers import GROUP_KEY, RawProducer, batch
+from support.producers import GROUP_KEY, TRANSACTION_KEY, RawProducer, batch
 
 TOPICS = "kafka_server_brokertopicmetrics_"
 REPLICAS = "kafka_server_replicamanager_"
@@ -26,6 +26,7 @@ WITHOUT_MBEAN = (
     "kafka_consumergroup_",
     "kafka_topic_partition_",
     REQUESTS + "totaltimems_sum",
+    REQUESTS + "throttletimems_sum",
 )
 
 
@@ -96,6 +97,52 @@ def test_names_and_values_are_those_of_apache_kafka(node, either_kind, stored, t
     names = (shapes(ours) & shapes(found)) - {TOPICS + "failedfetchrequests_total topic"}
     assert len(values) > 40
     stored.check([*values, ("names and labels", "\n".join(sorted(names)))], work)
+
+
+@pytest.fixture(params=["kraftlab", pytest.param("kafka", marks=pytest.mark.long)])
+def measured(request, tmp_path):
+    """A client of either broker, and the function that reads that broker's metrics."""
+    settings = {"transaction.state.log.num.partitions": 1}
+    is_ours = request.param == "kraftlab"
+    with (
+        with_metrics(nodes.Kraftlab(tmp_path, settings)) if is_ours else KafkaWithMBeans(tmp_path, settings) as started
+    ):
+        client = RawProducer(started)
+        client.create("orders")
+        yield client, (lambda: scrape(started)) if is_ours else started.scrape
+
+
+def test_an_open_transaction_shows_as_the_lag_of_the_last_stable_offset(measured):
+    client, metrics = measured
+    lag = series("kafka_cluster_partition_laststableoffsetlag", topic="orders", partition=0)
+    client.produce("orders", batch([b"before"]))
+    client.find_coordinator(TRANSACTION_KEY, "importer")
+    _, producer = client.init("importer")
+    assert metrics()[lag] == 0
+    assert client.produce("orders", batch([b"open"], producer, transactional=True), "importer")["ErrorCode"] == 0
+    client.produce("orders", batch([b"held", b"back"]))
+    wait_until(lambda: metrics()[lag] == 3, "the open record and the two behind it")
+    assert client.end("importer", producer, commit=False)[0] == 0
+    wait_until(lambda: metrics()[lag] == 0, "no lag after the abort")
+
+
+def test_a_quota_shows_as_the_throttle_time_of_its_api(measured):
+    client, metrics = measured
+    entity = [{"EntityType": "client-id", "EntityName": None}]
+    client.ask(
+        "AlterClientQuotas", 1, Entries=[{"Entity": entity, "Ops": [{"Key": "producer_byte_rate", "Value": 100.0}]}]
+    )
+    data = [{"Name": "orders", "PartitionData": [{"Records": batch([bytes(5000)])}]}]
+
+    def throttle_time_ms():  # Apache Kafka applies a quota a moment after it has acknowledged it.
+        return client.ask("Produce", 9, Acks=-1, TimeoutMs=60_000, TopicData=data)["ThrottleTimeMs"]
+
+    waited_ms = wait_until(throttle_time_ms, "a throttled request")
+    longest = {
+        api: series(REQUESTS + "throttletimems", request=api, quantile="0.999") for api in ("Produce", "CreateTopics")
+    }
+    wait_until(lambda: metrics()[longest["Produce"]] == waited_ms, f"a throttle time of {waited_ms} ms")
+    assert metrics()[longest["CreateTopics"]] == 0
 
 
 def test_a_group_has_its_members_offsets_and_lag(node, kafka_libs):

@@ -32,6 +32,13 @@ void RequestMetrics::note_follower(const ReplyTo& fetch) {
   }
 }
 
+void RequestMetrics::note_throttle(const ReplyTo& request, int32_t throttle_time_ms) {
+  if (const auto open = open_.find({request.connection_id, request.sequence});
+      open != open_.end()) {
+    open->second.throttle_time_ms = std::max(open->second.throttle_time_ms, throttle_time_ms);
+  }
+}
+
 void RequestMetrics::count_errors(const ReplyTo& request, std::span<const int16_t> error_codes) {
   if (!open_.contains({request.connection_id, request.sequence})) {
     return;
@@ -52,18 +59,16 @@ void RequestMetrics::end(const ReplyTo& request) {
   // ApiVersions is answered in any version, and a client must not be able to add 65,536 series.
   const bool is_known = api_info(key).described.contains(request.api_version);
   const int16_t version = is_known ? request.api_version : int16_t{0};
-  count(name(key), version, took_ms);
+  const auto count = [&](std::string_view api_name) {
+    Api& api = apis_[api_name];
+    ++api.requests[version];
+    api.total_time.add(took_ms);
+    api.throttle_time.add(open.mapped().throttle_time_ms);
+  };
+  count(name(key));
   if (key == ApiKey::Fetch) {
-    count(open.mapped().of_follower ? "FetchFollower" : "FetchConsumer", version, took_ms);
+    count(open.mapped().of_follower ? "FetchFollower" : "FetchConsumer");
   }
-}
-
-void RequestMetrics::count(std::string_view api_name, int16_t version, double took_ms) {
-  Api& api = apis_[api_name];
-  ++api.requests[version];
-  api.latest_ms.resize(std::min(api.count + 1, samples_max));
-  api.latest_ms[api.count++ % samples_max] = took_ms;
-  api.sum_ms += took_ms;
 }
 
 void RequestMetrics::drop(const ReplyTo& request) {
@@ -82,6 +87,8 @@ void RequestMetrics::expose(Exposition& page) const {
                                       "Error codes in answers, NONE included.");
   MetricFamily& times = page.summary("kafka_network_requestmetrics_totaltimems",
                                      "Milliseconds from a request until its answer.");
+  MetricFamily& throttles = page.summary("kafka_network_requestmetrics_throttletimems",
+                                         "Milliseconds that a quota made a request's client wait.");
   for (const auto& [request, api] : apis_) {
     for (const auto& [version, count] : api.requests) {
       requests.add(count, {{"request", request}, {"version", std::to_string(version)}});
@@ -89,18 +96,29 @@ void RequestMetrics::expose(Exposition& page) const {
     for (const auto& [code, count] : api.errors) {
       errors.add(count, {{"request", request}, {"error", name(static_cast<ErrorCode>(code))}});
     }
-    if (api.latest_ms.empty()) {
-      continue;
-    }
-    std::vector<double> sorted = api.latest_ms;
-    std::ranges::sort(sorted);
-    for (const auto& [label, quantile] : request_time_quantiles) {
-      const auto rank = static_cast<size_t>(quantile * static_cast<double>(sorted.size()));
-      times.add(sorted[rank], {{"request", request}, {"quantile", label}});
-    }
-    times.add(api.sum_ms, {{"request", request}}, "_sum");
-    times.add(api.count, {{"request", request}}, "_count");
+    api.total_time.expose(request, times);
+    api.throttle_time.expose(request, throttles);
   }
+}
+
+void RequestMetrics::Summary::add(double sample_ms) {
+  latest_ms.resize(std::min(count + 1, samples_max));
+  latest_ms[count++ % samples_max] = sample_ms;
+  sum_ms += sample_ms;
+}
+
+void RequestMetrics::Summary::expose(std::string_view request, MetricFamily& family) const {
+  if (latest_ms.empty()) {
+    return;
+  }
+  std::vector<double> sorted = latest_ms;
+  std::ranges::sort(sorted);
+  for (const auto& [label, quantile] : request_time_quantiles) {
+    const auto rank = static_cast<size_t>(quantile * static_cast<double>(sorted.size()));
+    family.add(sorted[rank], {{"request", request}, {"quantile", label}});
+  }
+  family.add(sum_ms, {{"request", request}}, "_sum");
+  family.add(count, {{"request", request}}, "_count");
 }
 
 }  // namespace kafka

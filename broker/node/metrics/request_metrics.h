@@ -26,6 +26,8 @@ class RequestMetrics {
   void begin(const ReplyTo& request);
   // A Fetch counts as FetchConsumer, or after this call as FetchFollower; and as Fetch, too.
   void note_follower(const ReplyTo& fetch);
+  // A quota makes the client of this request wait. If there are several calls, the longest counts.
+  void note_throttle(const ReplyTo& request, int32_t throttle_time_ms);
   // For a request that has not begun, such as a login, both do nothing.
   void count_errors(const ReplyTo& request, std::span<const int16_t> error_codes);
   void end(const ReplyTo& request);
@@ -39,16 +41,22 @@ class RequestMetrics {
   struct Open {
     int64_t began_us = 0;
     bool of_follower = false;
+    int32_t throttle_time_ms = 0;
+  };
+  struct Summary {
+    std::vector<double> latest_ms;  // a ring
+    size_t count = 0;
+    double sum_ms = 0;
+
+    void add(double sample_ms);
+    void expose(std::string_view request, MetricFamily& family) const;
   };
   struct Api {
     std::map<int16_t, int64_t> requests;  // by version
     std::map<int16_t, int64_t> errors;    // by code
-    std::vector<double> latest_ms;        // a ring
-    size_t count = 0;
-    double sum_ms = 0;
+    Summary total_time;
+    Summary throttle_time;
   };
-
-  void count(std::string_view api, int16_t version, double took_ms);
 
   std::function<int64_t()> clock_us_;
   std::map<std::pair<uint64_t, uint64_t>, Open> open_;  // by connection and sequence

@@ -70,6 +70,20 @@ void expose_partitions(ReplicaTable& replicas, Exposition& page) {
   each("atminisr", &IsrHealth::is_at_min_isr, "1 if exactly min.insync.replicas are.");
 }
 
+// A replica whose producer state cannot be read has no sample, because its lag is unknown.
+void expose_last_stable_offsets(ReplicaTable& replicas, Exposition& page) {
+  MetricFamily& lags =
+      page.gauge("kafka_cluster_partition_laststableoffsetlag",
+                 "The high watermark less the last stable offset: what transactions hold back.");
+  replicas.for_each([&](Partition& partition) {
+    if (const Result<int64_t> stable = partition.last_stable_offset()) {
+      lags.add(
+          partition.high_watermark() - *stable,
+          {{"topic", partition.topic().name}, {"partition", std::to_string(partition.index())}});
+    }
+  });
+}
+
 size_t members_in(const AnyGroup& group) {
   size_t members = 0;
   group.if_kind([&](const auto& kind) { members = kind.members().size(); });
@@ -112,6 +126,7 @@ void expose_replicas(ReplicaTable& replicas, Exposition& page) {
   count("atminisrpartitioncount", &IsrHealth::is_at_min_isr,
         "Of these, those with exactly min.insync.replicas in sync.");
   expose_partitions(replicas, page);
+  expose_last_stable_offsets(replicas, page);
   expose_logs(replicas, page);
 }
 
