@@ -191,6 +191,10 @@ constexpr std::array routes = {
     Route{"GET", "api/acls",
           [](ConsoleParts& parts, const Request&) { return list_acls(parts.client); }},
     Route{"GET", "api/runs", [](ConsoleParts& parts, const Request&) { return parts.runs.list(); }},
+    Route{"GET", "api/path",
+          [](ConsoleParts& parts, const Request& request) { return parts.course.path(request); }},
+    Route{"POST", "api/path",
+          [](ConsoleParts& parts, const Request& request) { return parts.course.path(request); }},
     Route{"GET", "api/labs",
           [](ConsoleParts& parts, const Request& request) {
             return parts.course.read("chapters", request);
