@@ -76,12 +76,10 @@ def test_from_lab_up_to_a_passed_lab_with_the_keyboard_alone(lab, page):
     up = lab("up", "--port", str(nodes.free_block(2)))
     page.goto(re.search(r"Console: (\S+)/start\?", up.stdout)[1] + "/labs")
     expect(page.get_by_role("heading", name="First steps")).to_be_visible()
-    press(page, page.get_by_role("link", name="Open lab 01"))
+    press(page, page.get_by_role("link", name="Lab 01"))
     press(page, button(page, "Whole text"))
-    expect(page.get_by_role("article")).to_contain_text("kafka-console-consumer.sh")
-    tab_to(page, page.get_by_role("radio", name="Shell"))
-    page.keyboard.press("ArrowLeft")
     expect(page.get_by_role("article")).to_contain_text("admin.create_topics")
+    tab_to(page, page.get_by_role("radio", name="Python"))
     page.keyboard.press("ArrowRight")
     expect(page.get_by_role("article")).to_contain_text("kafka-console-consumer.sh")
     press(page, button(page, "Start the lab"))
@@ -114,7 +112,6 @@ def test_from_lab_up_to_a_passed_lab_with_the_keyboard_alone(lab, page):
     expect(page.locator(".solution[open]")).to_contain_text("--from-beginning")
     page.keyboard.press("0")
     expect(page.get_by_role("link", name=re.compile("The first message.*Passed")).first).to_be_visible()
-    expect(page.get_by_role("link", name="Open lab 02")).to_be_visible()
     assert re.search(r"^01 .* passed .* hints read: 2$", lab("progress", "--lang", "en").stdout, re.MULTILINE)
 
 

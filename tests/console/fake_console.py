@@ -37,6 +37,7 @@ class FakeConsole:
             "/api/topics": {"topics": []},
             "/api/customers": {"state": "none"},
             "/api/schemas": {"registry": False, "subjects": []},
+            "/api/path": {"steps": [], "experiments": {}},
             "/api/failover": {"slow": False},
         }
         page.on("pageerror", lambda error: self.trouble.append(str(error)))

@@ -22,9 +22,9 @@ CATALOGS = [
 KEYWORDS = ["-k", "-kmsg", "-kmsgid", "-kplural:1,2", "-kcounting:1,1"]  # language/message.h
 XGETTEXT = ["xgettext", "--from-code=UTF-8", "-o-", "-k"]
 # Russian has all labels of the console. Bengali has those of the course, the first page and the quorum's experiment.
-IN_EACH_LANGUAGE = """pages course/* places/lab* places/note places/start places/quorum parts/question parts/copyable
-    parts/verdict parts/language_menu experiments/guide experiments/requirements experiments/quorum_rounds quorum/legend
-    quorum/live_timeline parts/log_picture"""
+IN_EACH_LANGUAGE = """pages course/* places/course* places/lab* places/note places/start places/quorum parts/question
+    parts/copyable parts/verdict parts/language_menu experiments/guide* experiments/requirements
+    experiments/quorum_rounds quorum/legend quorum/live_timeline parts/log_picture"""
 
 
 def entries_from(*command):
@@ -46,11 +46,17 @@ def labels_in(modules):
     return set(entries_from(*XGETTEXT, "--language=JavaScript", "-kt", "-kplural:1,2", *users))
 
 
+def titles_in(*lists):
+    course = tomllib.loads((ROOT / "labs/chapters.toml").read_text())
+    return {(entry["title"], None) for name in lists for entry in course[name]}
+
+
 @functools.cache
 def messages_of(folder):
     if folder == CONSOLE:
         phrases = (ROOT / "labs/grader/story").glob("quorum*.cc")  # story/phrase.h
-        return labels_in(folder.rglob("*.mjs")) | set(entries_from(*XGETTEXT, "--language=C++", "-kphrase", *phrases))
+        labels = labels_in(folder.rglob("*.mjs")) | titles_in("path", "experiments", "drills")
+        return labels | set(entries_from(*XGETTEXT, "--language=C++", "-kphrase", *phrases))
     if folder == GRADER:
         sources = [
             file
@@ -58,8 +64,7 @@ def messages_of(folder):
             for ending in ("*.cc", "*.h")
             for file in (ROOT / "labs" / room).rglob(ending)
         ]
-        chapters = tomllib.loads((ROOT / "labs/chapters.toml").read_text())["chapters"]
-        texts = [(chapter["title"], None) for chapter in chapters]
+        texts = titles_in("chapters", "experiments", "drills")
     else:
         sources, lab = [*folder.glob("*.cc"), *folder.glob("*.h")], dict(LABS)[folder]
         texts = [(lab[key], None) for key in ("title", "goal", "proved", "first_step", "notice") if key in lab]

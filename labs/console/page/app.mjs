@@ -3,6 +3,7 @@
 // A place is made with (app, parts of the path). It has view(), and may have title,
 // key(name), which is true if it used the key, moved(), for a new #hash, and close().
 import { ApiError, askEarly, get, getText } from './api.mjs';
+import { loadPath, pathProgress } from './course/path.mjs';
 import { Diagnoses } from './diagnoses.mjs';
 import { preferredLanguage, shownLanguage, t, useCatalog } from './labels.mjs';
 import { pageAt, partsOf, tabs } from './pages.mjs';
@@ -71,6 +72,7 @@ class App {
     const { languages } = this.console;
     return h('header', null,
       h('a', { class: 'name', href: '/start' }, 'kraftlab'),
+      pathProgress(),
       h('div', { class: 'about' }, this.place?.about?.()),
       this.console.read_only && h('span', { class: 'tag' }, t('read-only')),
       this.diagnoses.counter(),
@@ -85,7 +87,7 @@ class App {
   // Asks the console what it is, and for the labels in the reader's language.
   async inform() {
     this.console = await get('/api/console');
-    await this.loadLabels();
+    await Promise.all([this.loadLabels(), loadPath(this)]);
     this.place?.informed?.();
   }
 
@@ -102,7 +104,7 @@ class App {
 
   setLanguage(code) {
     localStorage.setItem('language', code);
-    this.translated = this.try(() => this.loadLabels());
+    this.translated = this.try(() => Promise.all([this.loadLabels(), loadPath(this)]));
   }
 
   async open() {
@@ -115,6 +117,7 @@ class App {
     if (turn !== this.opened) return;  // the reader is elsewhere already
     this.fail(module.error ?? null);
     if (module.error) return;
+    if (this.place && pageAt(location.pathname).tab === '/course') loadPath(this);  // the last step may be done now
     const place = new module.default(this, parts);
     await Promise.race([place.ready, pause(this.place ? patience_ms : 0)]);
     if (turn !== this.opened) {

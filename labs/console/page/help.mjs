@@ -3,7 +3,7 @@ import { t } from './labels.mjs';
 import { tabs } from './pages.mjs';
 import { h } from './view.mjs';
 
-const byKey = () => tabs().sort((a, b) => a.key - b.key);
+const byKey = () => tabs().filter(({ key }) => key).sort((a, b) => a.key.localeCompare(b.key));
 const keys = () => [
   ['← →', t('one step back or forward')],
   ['Home End', t('the first or the last step; in a live recording, End follows it')],

@@ -3,7 +3,7 @@ import { t } from '../labels.mjs';
 import { menu } from '../parts/menu.mjs';
 import { h } from '../view.mjs';
 import { folderPanel } from './panels.mjs';
-import { nextAfter } from './path.mjs';
+import { wayAfter } from './path.mjs';
 import { stepRow } from './step_view.mjs';
 import { duration, outcomeOf, stateWord } from './words.mjs';
 
@@ -48,6 +48,16 @@ const watchBox = (place) =>
     ` ${place.isEditing ? t('Grade on each save') : t('on each save')}`,
   );
 
+// Grade is blue unless the page shows another blue button: to a step, or beyond a passed lab.
+/** @type {(place: LabPlace, lab: Lab) => boolean} */
+function isGradeNext({ tab, cursor }, lab) {
+  if (tab !== 'task' || lab.steps.length === 0) return lab.state !== 'passed';
+  if (cursor.tab !== 'step') return cursor.tab === 'text';
+  const step = cursor.current(lab);
+  const leadsOn = cursor.isFinished(lab) || step < Math.min(lab.next_graded_step, lab.steps.length);
+  return cursor.shown(lab) !== step || !leadsOn;
+}
+
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
 function controls(place, lab) {
   const { running = false } = place.own ?? {};
@@ -76,7 +86,7 @@ function controls(place, lab) {
       'button',
       {
         key: 'grade',
-        class: 'plain strong grade',
+        class: `plain grade ${isGradeNext(place, lab) ? 'strong' : ''}`,
         title: 'g, Ctrl-Enter',
         'aria-disabled': `${isBusy}`,
         onclick: () => place.grade(),
@@ -97,7 +107,7 @@ function controls(place, lab) {
 
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
 export function labBar(place, lab) {
-  const next = lab.state === 'passed' && place.tab !== 'task' && nextAfter(lab);
+  const next = lab.state === 'passed' && place.tab !== 'task' && wayAfter(lab.id, lab.next);
   const fact = lab.state === 'passed' ? stateWord(lab.state) : !lab.folder && lab.minutes > 0 && duration(lab.minutes);
   return h(
     'div',
@@ -106,7 +116,7 @@ export function labBar(place, lab) {
     place.tab === 'task' && stepRow(place, lab),
     !place.isEditing && lab.folder && h('nav', { key: 'pages', 'aria-label': t('This lab') }, pages(place, lab)),
     h('span', { key: 'room', class: 'room' }),
-    next && h('a', { class: 'onward', href: `/lab/${next.id}` }, t('Next: {} →', next.title)),
+    next && h('a', { class: 'onward', href: next.address }, next.words),
     !place.isEditing && !next && status(place, lab),
     place.languageChoice(),
     place.takesOrders

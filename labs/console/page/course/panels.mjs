@@ -3,6 +3,7 @@ import { t, withCode } from '../labels.mjs';
 import { clock, day } from '../model/text.mjs';
 import { h } from '../view.mjs';
 import { folding } from './folding.mjs';
+import { chosenStarter } from './path.mjs';
 import { outcomeOf } from './words.mjs';
 
 /** @typedef {import('./types.mjs').Lab} Lab */
@@ -16,17 +17,32 @@ const panel = (name, ...children) => h('section', { key: name, class: 'panel', '
  * @param {Lab} lab
  * @param {'start' | 'reset'} what
  */
-function starterForm(place, { starters, starter: chosen }, what) {
+function starterForm(place, { starters, starter: chosen, lacks_python: lacksPython }, what) {
   const submit = (/** @type {Event} */ event) => {
     event.preventDefault();
     place.start(what);
   };
   const isBusy = `${place.busy === what}`;
-  const trouble = starters.find(({ id }) => id === chosen)?.trouble;
+  const { name: chosenName = '', trouble } = starters.find(({ id }) => id === chosen) ?? {};
+  // A learner who has chosen a language is not asked again.
+  const isSettled = what === 'start' && chosenName && chosen === chosenStarter() && !trouble && !place.isChoosing;
+  const change = () => {
+    Object.assign(place, { isChoosing: true, focused: '.starters :checked' });
+    place.app.redraw();
+  };
   return h(
     'form',
     { onsubmit: submit },
-    starters.length > 0 &&
+    isSettled &&
+      h(
+        'p',
+        null,
+        t('Your programs are in {}.', chosenName),
+        ' ',
+        h('button', { type: 'button', class: 'link', onclick: change }, t('Change it')),
+      ),
+    !isSettled &&
+      starters.length > 0 &&
       h(
         'div',
         { class: 'starters', role: 'radiogroup', 'aria-label': t('Programming language') },
@@ -40,6 +56,13 @@ function starterForm(place, { starters, starter: chosen }, what) {
         ),
       ),
     trouble && h('p', { class: 'bad' }, `! ${trouble}`),
+    what === 'start' &&
+      lacksPython &&
+      h(
+        'p',
+        { class: 'soft' },
+        t("The start also downloads Python's Kafka client with pip, into kraftlab's own folder."),
+      ),
     what === 'start'
       ? h('button', { class: 'plain strong', 'aria-disabled': isBusy }, t('Start the lab'))
       : h('button', { class: 'plain', 'aria-disabled': isBusy }, t('Move my files aside and start over')),
@@ -52,10 +75,7 @@ export const startPanel = (place, lab) =>
     t('Start'),
     h('h2', null, t('Start')),
     place.takesOrders
-      ? [
-          h('p', { class: 'soft' }, t('You get a program to complete, in the language that you choose.')),
-          starterForm(place, lab, 'start'),
-        ]
+      ? [h('p', { class: 'soft' }, t('You get a program to complete.')), starterForm(place, lab, 'start')]
       : h(
           'p',
           { class: 'soft' },
@@ -188,21 +208,23 @@ export const missingPackages = ({ id, missing }) =>
 
 /** @type {(place: LabPlace) => unknown} */
 export const missingPython = (place) =>
-  h(
-    'div',
-    { class: 'note lacking' },
-    h(
-      'p',
-      null,
-      h('b', null, t('! The Kafka client for Python is not installed.')),
-      ' ',
-      place.takesOrders &&
+  place.isInstalling
+    ? h(
+        'p',
+        { class: 'note lacking', role: 'status' },
+        t("Installing Python's Kafka client. Meanwhile, you can read the lab."),
+      )
+    : h(
+        'div',
+        { class: 'note lacking' },
         h(
-          'button',
-          { class: 'plain', disabled: place.isInstalling, onclick: () => place.installPython() },
-          place.isInstalling ? t('Installing …') : t('Install it with pip'),
+          'p',
+          null,
+          h('b', null, t('! The Kafka client for Python is not installed.')),
+          ' ',
+          place.takesOrders &&
+            h('button', { class: 'plain', onclick: () => place.installPython() }, t('Install it with pip')),
+          ' ',
+          h('code', null, './lab install-python'),
         ),
-      ' ',
-      h('code', null, './lab install-python'),
-    ),
-  );
+      );

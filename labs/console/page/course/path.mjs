@@ -1,43 +1,130 @@
-// Where the course goes on. Who has chosen a lab from the short path is led along it, until they choose
-// one from the whole course.
-import { t } from '../labels.mjs';
+// The path through the course (labs/chapters.toml): which steps are done, and where each blue button leads.
+// The server stores the progress. The browser also remembers experiments, because a console under Compose
+// or with --read-only stores nothing; a console that can store them takes them over.
+import { get, send } from '../api.mjs';
+import { preferredLanguage, t } from '../labels.mjs';
 import { h } from '../view.mjs';
 
-/** @typedef {import('./types.mjs').Lab} Lab */
+/**
+ * @typedef {{ kind: 'experiment' | 'lab' | 'drill', id: string, title: string, part: string, address: string,
+ *             minutes: number, done: boolean }} Step
+ * @typedef {{ steps: Step[], experiments: Record<string, boolean>, starters?: { id: string, name: string }[] }} Path
+ * @typedef {{ address: string, words: string }} Way
+ */
 
-/** @type {(isShort: boolean) => () => void} */
-export const choosing = (isShort) => () => localStorage.setItem('path', isShort ? 'short' : 'whole');
+export const suggested_starter = 'python';
+export const chosenStarter = () => localStorage.getItem('starter') ?? '';
+/** @type {(starter: string) => void} */
+export const chooseStarter = (starter) => localStorage.setItem('starter', starter);
 
-const isOnShortPath = () => localStorage.getItem('path') === 'short';
+/** @type {Path | undefined} */
+let path;
+/** @type {import('../place.mjs').App | undefined} */
+let app;
+let turn = 0; // of the newest request
 
-/** @type {(lab: Lab) => import('./types.mjs').Summary | null} */
-export const nextAfter = (lab) => (isOnShortPath() && lab.next_on_short_path) || lab.next;
+/** @type {(id: string) => boolean} */
+const isRemembered = (id) => localStorage.getItem(id) === 'done';
+
+/** @type {(id: string) => boolean} */
+export const isDone = (id) =>
+  isRemembered(id) || Boolean(path?.experiments[id] ?? path?.steps.find((step) => step.id === id)?.done);
+
+// Undefined until the server has answered. Only a lab's title comes translated.
+export const loadedPath = () =>
+  path && {
+    ...path,
+    steps: path.steps.map((step) => ({
+      ...step,
+      title: step.kind === 'lab' ? step.title : t(step.title),
+      part: t(step.part),
+      done: isDone(step.id),
+    })),
+  };
+
+/** @type {(shown: import('../place.mjs').App) => Promise<void>} */
+async function fetchPath(shown) {
+  const own = ++turn;
+  const lang = preferredLanguage();
+  /** @type {Path} */
+  let newest = await get(`/api/path?${new URLSearchParams({ lang })}`);
+  const { labs, why_no_grading: whyNotStored } = shown.console;
+  if (labs && !whyNotStored) {
+    const unstored = Object.keys(newest.experiments).filter((id) => isRemembered(id) && !newest.experiments[id]);
+    for (const done of unstored) newest = await send('POST', '/api/path', { done, lang });
+  }
+  if (own === turn) path = newest;
+  shown.redraw();
+}
+
+/** @type {(shown: import('../place.mjs').App) => Promise<void>} */
+export async function loadPath(shown) {
+  app = shown;
+  await shown.try(() => fetchPath(shown), loadPath);
+}
+
+/** @type {(id: string) => Promise<void>} */
+export async function markDone(id) {
+  localStorage.setItem(id, 'done');
+  if (app) await loadPath(app);
+}
+
+/** @type {(step: Step) => string} */
+export const kindOf = ({ kind, id }) =>
+  ({ experiment: t('Experiment'), lab: t('Lab {}', id), drill: t('Drill') })[kind];
+
+/**
+ * Where the learner goes after a step: on along the path, then to a step that was left out, then to the last page.
+ * A lab beside the path, or on a path that is done, leads to the lab that follows it in the chapters.
+ * @type {(id: string, following?: { id: string, title: string } | null) => Way}
+ */
+export function wayAfter(id, following) {
+  const steps = loadedPath()?.steps ?? [];
+  const at = steps.findIndex((step) => step.id === id);
+  const next = [...steps.slice(at + 1), ...steps.slice(0, Math.max(at, 0))].find(({ done }) => !done);
+  if (following && (at < 0 || (!next && at + 1 < steps.length))) {
+    return { address: `/lab/${following.id}`, words: t('Next: {} →', following.title) };
+  }
+  if (next) return { address: next.address, words: t('Next: {} →', next.title) };
+  return { address: '/course/end', words: t('See what you can do now →') };
+}
+
+/** @type {(id: string, following?: { id: string, title: string } | null) => unknown} */
+export function onwardFrom(id, following) {
+  const { address, words } = wayAfter(id, following);
+  return path && h('a', { key: 'onward', class: 'plain strong', href: address }, words);
+}
 
 // After a pass.
-/** @type {(lab: Lab) => unknown[]} */
-export function onward(lab) {
-  const { id, next, next_on_short_path: short } = lab;
-  /** @type {(to: { id: string }, words: string, isShort: boolean) => unknown} */
-  const way = (to, words, isShort) =>
+/** @type {(lab: import('./types.mjs').Lab) => unknown[]} */
+export const onward = ({ id, next }) => [
+  onwardFrom(id, next),
+  h('a', { class: 'plain', href: `/lab/${id}/solutions` }, t('Compare with the solutions')),
+];
+
+// An address with a query, such as /cluster?experiment, is a step only with that query.
+/** @type {(step: Step) => boolean} */
+function isShown({ address }) {
+  const [place, query] = address.split('?');
+  const isPlace = location.pathname === place || location.pathname.startsWith(`${place}/`);
+  return isPlace && (!query || new URLSearchParams(location.search).has(query));
+}
+
+// In the header of a step's page: one mark for each step.
+export function pathProgress() {
+  const steps = loadedPath()?.steps ?? [];
+  const at = steps.findIndex(isShown);
+  return (
+    at >= 0 &&
     h(
       'a',
-      {
-        class: `plain ${to.id === nextAfter(lab)?.id ? 'strong' : ''}`,
-        href: `/lab/${to.id}`,
-        onclick: short?.id === next?.id ? undefined : choosing(isShort),
-      },
-      words,
-    );
-  return [
-    lab.short &&
-      !short &&
+      { key: 'path', class: 'path-progress', href: '/course', title: t('See the whole course') },
       h(
-        'a',
-        { class: 'plain', href: '/cluster?experiment' },
-        t('The short path ends here. Now kill a leader yourself'),
+        'span',
+        { 'aria-hidden': 'true' },
+        steps.map(({ done }, index) => h('i', { class: index === at ? 'current' : done ? 'done' : '' })),
       ),
-    next && way(next, t('Go on: {}', next.title), false),
-    short && short.id !== next?.id && way(short, t('On the short path: {}', short.title), true),
-    h('a', { class: 'plain', href: `/lab/${id}/solutions` }, t('Compare with the solutions')),
-  ];
+      t('{} of {}', at + 1, steps.length),
+    )
+  );
 }

@@ -1,10 +1,7 @@
 // The guided experiments, from first to last. `id` is that of the script, and sketch.mjs draws `sketch`.
 import { t } from '../labels.mjs';
 
-/** @type {(id: string) => void} */
-export const markDone = (id) => localStorage.setItem(id, 'done');
-/** @type {(id: string) => boolean} */
-export const wasDone = (id) => localStorage.getItem(id) === 'done';
+export { markDone } from '../course/path.mjs';
 
 export const experiments = () => [
   {

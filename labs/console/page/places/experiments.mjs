@@ -1,6 +1,7 @@
 // All guided experiments: /experiments.
 import { ClusterState } from '../cluster/cluster_state.mjs';
-import { experiments, wasDone } from '../experiments/catalog.mjs';
+import { isDone } from '../course/path.mjs';
+import { experiments } from '../experiments/catalog.mjs';
 import { missingComposeFile } from '../experiments/requirements.mjs';
 import { sketchView } from '../experiments/sketch.mjs';
 import { t, withCode } from '../labels.mjs';
@@ -40,7 +41,7 @@ export default class ExperimentsPlace {
           'small',
           null,
           `${index + 1}. ${title} · ${t('{} min', minutes)}`,
-          wasDone(id) && h('span', { class: 'tag' }, `✓ ${t('done')}`),
+          isDone(id) && h('span', { class: 'tag' }, `✓ ${t('done')}`),
         ),
         h('h2', null, question),
         h('p', null, text),

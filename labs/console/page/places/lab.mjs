@@ -7,6 +7,7 @@ import { CoursePlace } from '../course/course_place.mjs';
 import { Editor } from '../course/editor.mjs';
 import { labBar } from '../course/lab_bar.mjs';
 import { hintsPanel, missingPackages, missingPython } from '../course/panels.mjs';
+import { chooseStarter, chosenStarter, suggested_starter } from '../course/path.mjs';
 import { LabResult } from '../course/result.mjs';
 import { solutionsView } from '../course/solutions.mjs';
 import { StepCursor } from '../course/step_cursor.mjs';
@@ -40,6 +41,7 @@ export default class LabPlace extends CoursePlace {
   busy = ''; // the order that the server works on
   repeated = ''; // the question that the learner answers again
   isInstalling = false;
+  isChoosing = false; // the learner has asked for the list of programming languages
   notice = ''; // what the latest order did
   focused = ''; // the selector of what gets the focus with the next drawing
   revealed = ''; // the selector of what that drawing scrolls into view
@@ -53,7 +55,7 @@ export default class LabPlace extends CoursePlace {
     const tab = text === 'result' || text === 'solutions' ? text : 'task';
     super(app, path('api', 'labs', id), {
       text: tab === 'task' ? text : '',
-      in: localStorage.getItem('starter') ?? '',
+      in: `${chosenStarter()},${suggested_starter}`,
     });
     this.tab = tab;
     this.cursor = new StepCursor(id);
@@ -198,7 +200,8 @@ export default class LabPlace extends CoursePlace {
 
   /** @param {string} starter */
   choose(starter) {
-    localStorage.setItem('starter', starter);
+    chooseStarter(starter);
+    this.isChoosing = true;
     this.query.in = starter;
     if (this.answer) this.answer.starter = starter;
     this.load();
@@ -216,6 +219,8 @@ export default class LabPlace extends CoursePlace {
     if (this.answer.steps.length === 0) this.cursor.tab = 'goal';
     this.notice = what === 'reset' ? done.output.split('\n')[0] : '';
     this.focused = '.grade';
+    if (!chosenStarter()) chooseStarter(this.answer.starter);
+    if (this.answer.lacks_python) await this.installPython();
   }
 
   async hint() {
@@ -299,9 +304,9 @@ export default class LabPlace extends CoursePlace {
   }
 
   about() {
-    return (
-      this.answer && [h('span', { lang: this.answer.language }, this.answer.chapter), this.busyLab(this.answer.id)]
-    );
+    const { answer: lab } = this;
+    // A lab of the path shows its place there, and not its chapter.
+    return lab && [!lab.short && h('span', { lang: lab.language }, lab.chapter), this.busyLab(lab.id)];
   }
 
   view() {
@@ -320,7 +325,7 @@ export default class LabPlace extends CoursePlace {
         'div',
         { key: this.tab, class: 'lab-body', drawn: focus },
         lab.missing.length > 0 && missingPackages(lab),
-        lab.lacks_python && missingPython(this),
+        lab.folder && lab.lacks_python && missingPython(this),
         this.tab === 'task' && taskView(this, lab),
         this.tab === 'result' && this.result.view(lab, this.own, hintsPanel(this, lab)),
         this.tab === 'solutions' && solutionsView(lab, this.solutions, this.editor?.workspace.files ?? []),

@@ -1,6 +1,7 @@
 // Start: /start, and the Wire page until something is recorded. What kraftlab is, a first message on
-// its way through a topic, and the ways on.
+// its way through a topic, and the path's next step.
 import { get, path, send } from '../api.mjs';
+import { isDone, markDone, onwardFrom } from '../course/path.mjs';
 import { t, withCode } from '../labels.mjs';
 import { LiveLog, patiently, topicNames } from '../live_log.mjs';
 import { textOf } from '../model/log_cells.mjs';
@@ -10,6 +11,7 @@ import { logPicture } from '../parts/log_picture.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 
+const step = 'start-experiment';
 const topic = 'hello';
 const records = path('api', 'topics', topic, 'records');
 const records_read = 4;
@@ -32,10 +34,6 @@ const station = (name, role, ...children) =>
 /** @type {(isUsed: boolean) => unknown} */
 const arrow = (isUsed) => h('i', { class: `arrow ${isUsed ? 'used' : ''}`, 'aria-hidden': 'true' });
 
-/** @type {(href: string, title: string, text: string, action: string) => unknown} */
-const way = (href, title, text, action) =>
-  h('li', null, h('a', { href }, h('h2', null, title), h('p', null, text), h('b', null, `${action} →`)));
-
 /** @typedef {{ key: string, partition: number, offset: number, text: string }} Message */
 
 /** @type {(a: Message, b: Message) => number} */
@@ -56,12 +54,9 @@ async function newestMessages() {
 }
 
 export default class StartPlace {
-  /** @type {{ id: string } | null} the lab to go on with */
-  lab = { id: '01' };
   live = new LiveLog();
   /** @type {Message[]} what the consumer got when it last read */
   read = [];
-  readTo = 0; // `written` at that time
   status = () => t('This is a real broker. Type a message, or just click Send.');
   busy = '';
   isBegun = false;
@@ -75,7 +70,6 @@ export default class StartPlace {
     const load = () => this.load();
     this.refresh = new Refresh(app, () => (this.queue = this.queue.then(load, load)));
     this.refresh.now();
-    this.informed();
   }
 
   get title() {
@@ -98,13 +92,6 @@ export default class StartPlace {
 
   get written() {
     return this.live.log?.partitions.reduce((sum, { end }) => sum + end, 0) ?? 0;
-  }
-
-  async informed() {
-    if (!this.app.console.labs) return;
-    const course = await this.app.try(() => get('/api/labs'));
-    if (course) this.lab = course.next;
-    this.app.redraw();
   }
 
   /** @type {(what: string, work: () => Promise<void>) => Promise<void>} */
@@ -133,9 +120,9 @@ export default class StartPlace {
 
   readBack() {
     this.perform('read', async () => {
-      this.readTo = this.written;
       this.read = await newestMessages();
       this.status = () => t('Reading removes nothing. Send another message, and read again.');
+      await markDone(step);
     });
   }
 
@@ -154,28 +141,10 @@ export default class StartPlace {
       ),
       !isReadOnly && this.journey(),
       h(
-        'ul',
-        { key: 'ways', class: 'ways-on' },
-        labs !== false &&
-          way(
-            this.lab ? `/lab/${this.lab.id}` : '/labs',
-            t('Labs'),
-            t('Write programs in Python, Java, Go or C++. A grader crashes them, and shows you what the broker saw.'),
-            this.lab ? t('Open lab {}', this.lab.id) : t('All labs'),
-          ),
-        way(
-          '/experiments',
-          t('Experiments'),
-          t('Kill a broker or a consumer, and see what is lost. You predict the result, and write no code.'),
-          t('Choose an experiment'),
-        ),
-        labs !== false &&
-          way(
-            '/notes/README.md',
-            t('Notes'),
-            t('A short book about Kafka. Each note explains one idea, with commands that you can try.'),
-            t('All notes'),
-          ),
+        'p',
+        { key: 'ways', class: 'path-ways' },
+        (isReadOnly || isDone(step)) && onwardFrom(step),
+        h('a', { href: '/course' }, t('See the whole course')),
       ),
       labs !== false && this.inTerminal(),
     );
@@ -183,7 +152,7 @@ export default class StartPlace {
 
   journey() {
     const { written } = this;
-    const hasUnread = written > 0 && written !== this.readTo;
+    const next = isDone(step) ? '' : written > 0 ? 'read' : 'send';
     return h(
       'section',
       { key: 'journey', class: 'journey', 'aria-label': t('Send a first message') },
@@ -191,11 +160,11 @@ export default class StartPlace {
       h(
         'div',
         { class: 'stations' },
-        this.producer(hasUnread),
+        this.producer(next === 'send'),
         arrow(written > 0),
         this.log(),
         arrow(this.read.length > 0),
-        this.consumer(hasUnread),
+        this.consumer(next === 'read'),
       ),
       h(
         'p',
@@ -206,8 +175,8 @@ export default class StartPlace {
     );
   }
 
-  /** @param {boolean} hasUnread */
-  producer(hasUnread) {
+  /** @param {boolean} isNext */
+  producer(isNext) {
     return station(
       t('Producer'),
       t('A program that writes messages.'),
@@ -217,7 +186,7 @@ export default class StartPlace {
         h('input', { name: 'text', autocomplete: 'off', placeholder: suggestion, 'aria-label': t('Your message') }),
         h(
           'button',
-          { class: `plain ${hasUnread ? '' : 'strong'}`, 'aria-disabled': `${this.busy === 'send'}` },
+          { class: `plain ${isNext ? 'strong' : ''}`, 'aria-disabled': `${this.busy === 'send'}` },
           t('Send'),
         ),
       ),
@@ -235,15 +204,15 @@ export default class StartPlace {
     );
   }
 
-  /** @param {boolean} hasUnread */
-  consumer(hasUnread) {
+  /** @param {boolean} isNext */
+  consumer(isNext) {
     return station(
       t('Consumer'),
       t('A program that reads them, at its own pace.'),
       h(
         'button',
         {
-          class: `plain ${hasUnread ? 'strong' : ''}`,
+          class: `plain ${isNext ? 'strong' : ''}`,
           disabled: this.written === 0,
           'aria-disabled': this.busy === 'read' && 'true',
           onclick: () => this.readBack(),

@@ -1,0 +1,149 @@
+"""The page of the course, its progress, and where the blue buttons lead. whole_path_test.py walks all of it."""
+
+import json
+import re
+import tomllib
+
+import pytest
+from playwright.sync_api import expect
+
+from support.consoles import Console
+from support.course_console import PAGE, CourseConsole, copy_of_course
+from support.folders import ROOT
+from support.grading import kraftlab
+
+PATH = [step for part in tomllib.loads((ROOT / "labs/chapters.toml").read_text())["path"] for step in part["steps"]]
+
+
+@pytest.fixture
+def page(new_page):
+    trouble = []
+    made = new_page(locale="en-US")
+    made.on("pageerror", lambda error: trouble.append(str(error)))
+    yield made
+    assert trouble == []
+
+
+@pytest.fixture
+def course(tmp_path):
+    with CourseConsole(tmp_path) as started:
+        yield started
+
+
+def blue(page):
+    """An assertion on it fails if the page has two."""
+    return page.locator(".strong:visible")
+
+
+def store_progress(state, steps):
+    lines = [f"passed\t{step}\t2026-01-01T00:00:00Z\t\n" for step in steps]
+    (state / "progress.tsv").write_text("# kraftlab progress 1\n" + "".join(lines))
+
+
+def done_in_terminal(state):
+    return [step["id"] for step in json.loads(kraftlab(state, "list", "--json").stdout)["path"] if step["done"]]
+
+
+def test_the_course_leads_to_the_first_open_step_and_then_to_its_last_page(course, page):
+    page.goto(f"{course.address}/course")
+    expect(blue(page)).to_have_text("Start: Send a first message →")
+    store_progress(course.state, PATH[:4])
+    page.evaluate("dispatchEvent(new Event('focus'))")  # back from a terminal
+    expect(page.get_by_role("main")).to_contain_text(f"4 of {len(PATH)} done")
+    expect(blue(page)).to_have_text("Continue: Keys, partitions, order →")
+    blue(page).click()
+    expect(page.get_by_role("banner")).to_contain_text(f"5 of {len(PATH)}")
+
+    store_progress(course.state, PATH)
+    page.get_by_role("link", name="Course", exact=True).click()
+    expect(blue(page)).to_have_text("See what you can do now →")
+    blue(page).click()
+    expect(page.get_by_role("list", name="What you can do now").get_by_role("listitem")).to_have_count(len(PATH))
+    expect(blue(page)).to_have_attribute("href", "/lab/11")
+
+
+def test_a_passed_lab_leads_along_the_path_and_otherwise_along_the_chapters(course, page):
+    for lab, done, onward in [
+        ("02", ["02"], "/lab/04"),
+        ("04", ["04"], "/experiments/delivery"),
+        ("04", ["04", "delivery-experiment", "group-experiment"], "/lab/10"),
+        ("13", PATH[1:], "/start"),
+        ("02", PATH, "/lab/03"),
+        ("05", ["05"], "/lab/06"),
+    ]:
+        store_progress(course.state, done)
+        page.goto(f"{course.address}/lab/{lab}/solutions")
+        expect(page.get_by_role("link", name="Next: ")).to_have_attribute("href", onward)
+
+
+def test_what_a_browser_has_remembered_joins_the_stored_progress(course, page, new_page):
+    page.add_init_script("for (const id of ['group', 'quorum']) localStorage.setItem(`${id}-experiment`, 'done')")
+    page.goto(f"{course.address}/course")
+    expect(page.get_by_role("main")).to_contain_text(f"1 of {len(PATH)} done")
+    assert done_in_terminal(course.state) == ["group-experiment"]
+    other = new_page(locale="en-US")
+    other.goto(f"{course.address}/experiments")
+    expect(other.get_by_role("link").filter(has_text="✓ done")).to_have_text(
+        [re.compile("Consumer groups"), re.compile("The quorum decides")]
+    )
+
+
+def test_only_an_experiment_can_be_marked_as_done(course):
+    for wrong in ("01", "drill-porto", "x\n"):
+        assert "there is no experiment" in course.json("POST", "/api/path", {"done": wrong}, status=404)["error"]
+    course.json("POST", "/api/path", {}, status=400)
+    for _ in range(2):
+        assert course.json("POST", "/api/path", {"done": "group-experiment"})["experiments"]["group-experiment"]
+    assert (course.state / "progress.tsv").read_text().count("passed") == 1
+
+
+def test_a_read_only_console_shows_what_the_browser_has_remembered(tmp_path, page):
+    with CourseConsole(tmp_path, "--read-only") as course:
+        page.add_init_script("localStorage.setItem('start-experiment', 'done')")
+        page.goto(f"{course.address}/course")
+        expect(blue(page)).to_have_text("Continue: Where does a record go? →")
+        expect(page.get_by_role("alert")).to_have_count(0)
+    assert done_in_terminal(tmp_path) == []
+
+
+def test_a_console_without_labs_has_only_the_experiments():
+    with Console(*PAGE) as console:
+        steps = console.json("GET", "/api/path")["steps"]
+        assert [step["id"] for step in steps] == [step for step in PATH if step.endswith("-experiment")]
+        console.json("POST", "/api/path", {"done": "group-experiment"}, status=404)
+
+
+def test_the_language_is_chosen_once(course, page):
+    page.goto(f"{course.address}/lab/01?token={course.token}")
+    expect(page.get_by_role("radio", name="Python")).to_be_checked()
+    page.get_by_role("radio", name="Shell").check()
+    page.goto(f"{course.address}/lab/02")
+    expect(page.get_by_role("radio", name="Python")).to_be_checked()  # lab 02 has no starter for the shell
+
+    page.get_by_role("link", name="Course", exact=True).click()
+    page.get_by_label("your programs are in").select_option("C++")
+    page.get_by_role("link", name="Keys, partitions, order").click()
+    expect(page.get_by_role("region", name="Start")).to_contain_text("Your programs are in C++.")
+    expect(page.get_by_role("radio")).to_have_count(0)
+    page.get_by_role("button", name="Change it").click()
+    expect(page.get_by_role("radio", name="C++")).to_be_focused()
+    blue(page).click()
+    expect(page.locator(".CodeMirror")).to_contain_text("RdKafka::Producer")
+
+
+@pytest.mark.long
+@pytest.mark.timeout(900)
+def test_the_start_of_a_lab_in_python_installs_the_client(tmp_path, page):
+    root = copy_of_course(tmp_path / "root")  # the checkout's own environment has the client
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/python3").symlink_to("/usr/bin/python3")
+    variables = {"KRAFTLAB_ROOT": str(root), "LAB_PYTHON": "", "PATH": f"{tmp_path / 'bin'}:/usr/bin:/bin"}
+    with CourseConsole(tmp_path / "state", **variables) as course:
+        page.goto(f"{course.address}/lab/01?token={course.token}")
+        expect(page.get_by_role("region", name="Start")).to_contain_text("also downloads Python's Kafka client")
+        blue(page).click()
+        expect(page.get_by_text("Installing Python's Kafka client")).to_be_visible()
+        expect(page.locator(".lacking")).to_have_count(0, timeout=600_000)
+        page.get_by_role("button", name="Run", exact=True).click()
+        expect(page.get_by_role("log")).to_contain_text("topic more-cities")
+        expect(page.get_by_role("main")).not_to_contain_text("confluent-kafka is not installed")
