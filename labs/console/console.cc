@@ -13,6 +13,7 @@
 #include "broker/evidence/live.h"
 #include "labs/console/cluster/acls.h"
 #include "labs/console/cluster/brokers.h"
+#include "labs/console/cluster/group_reset.h"
 #include "labs/console/cluster/groups.h"
 #include "labs/console/cluster/quorum_experiment.h"
 #include "labs/console/cluster/records.h"
@@ -181,7 +182,11 @@ constexpr std::array routes = {
           }},
     Route{"POST", "api/groups/*/offsets",
           [](ConsoleParts& parts, const Request& request) {
-            return reset_offset(parts.writer, request.path[2], object_in(request));
+            return set_offsets(parts.writer, request.path[2], object_in(request));
+          }},
+    Route{"GET", "api/groups/*/reset",
+          [](ConsoleParts& parts, const Request& request) {
+            return plan_reset(parts.client, request.path[2], request);
           }},
     Route{"GET", "api/diagnoses",
           [](ConsoleParts& parts, const Request&) {

@@ -170,15 +170,64 @@ json known_lag(const Offsets& committed, const Offsets& ends) {
   return std::ranges::all_of(committed, has_end) ? json(lag) : json();
 }
 
-void set_start_offset(KafkaCalls& client, HostPort coordinator, const std::string& id,
-                      const json& wanted) {
+// The body is one offset, or has a list of them as "offsets".
+Offsets offsets_in(const json& body) {
+  const json listed = body.value("offsets", json::array({body}));
+  if (!listed.is_array() || listed.empty()) {
+    throw Refusal(400, "'offsets' has to be a list with at least one offset");
+  }
+  Offsets offsets;
+  for (const json& wanted : listed) {
+    const bool is_whole = wanted.contains("topic") && wanted["topic"].is_string() &&
+                          wanted.contains("partition") && wanted["partition"].is_number_integer() &&
+                          wanted.contains("offset") && wanted["offset"].is_number_integer();
+    if (!is_whole) {
+      throw Refusal(400, "to set an offset takes a topic, a partition and an offset");
+    }
+    const auto partition = static_cast<int32_t>(number_field(wanted, "partition", 0, INT32_MAX));
+    offsets[{wanted["topic"], partition}] = number_field(wanted, "offset", INT64_MIN, INT64_MAX);
+  }
+  return offsets;
+}
+
+void check_partitions(const std::string& id, const std::string& topic, const auto& partitions) {
+  for (const auto& partition : partitions) {
+    check(partition.error_code,
+          fmt::format("offset of group {} in {}-{}", id, topic, partition.partition_index));
+  }
+}
+
+void set_start_offsets(KafkaCalls& client, HostPort coordinator, const std::string& id,
+                       const Offsets& offsets) {
   kafka::AlterShareGroupOffsetsRequest request{.group_id = id};
-  auto& topic = request.topics.emplace_back();
-  topic.topic_name = wanted["topic"];
-  topic.partitions.push_back({wanted["partition"].get<int32_t>(), wanted["offset"].get<int64_t>()});
+  for (const auto& [partition, offset] : offsets) {
+    if (request.topics.empty() || request.topics.back().topic_name != partition.first) {
+      request.topics.emplace_back().topic_name = partition.first;
+    }
+    request.topics.back().partitions.push_back({partition.second, offset});
+  }
   const auto reply = client.ask<kafka::AlterShareGroupOffsetsResponse>(coordinator, request);
   check(reply.message.error_code, "group " + id, reply.message.error_message);
-  check(reply.message.responses.at(0).partitions.at(0).error_code, "offset of group " + id);
+  for (const auto& topic : reply.message.responses) {
+    check_partitions(id, topic.topic_name, topic.partitions);
+  }
+}
+
+void commit_offsets(KafkaCalls& client, const HostPort& coordinator, const std::string& id,
+                    const Offsets& offsets) {
+  kafka::OffsetCommitRequest request{.group_id = id};
+  for (const auto& [partition, offset] : offsets) {
+    if (request.topics.empty() || request.topics.back().name != partition.first) {
+      request.topics.emplace_back().name = partition.first;
+    }
+    request.topics.back().partitions.push_back(
+        {.partition_index = partition.second, .committed_offset = offset});
+  }
+  const auto reply =
+      client.ask<kafka::OffsetCommitResponse>(coordinator, request, offset_commit_by_name);
+  for (const auto& topic : reply.message.topics) {
+    check_partitions(id, topic.name, topic.partitions);
+  }
 }
 
 }  // namespace
@@ -274,31 +323,26 @@ json describe_group(KafkaCalls& client, const std::string& id) {
   return answer;
 }
 
-json reset_offset(KafkaCalls& client, const std::string& id, json wanted) {
-  const bool is_whole = wanted.contains("topic") && wanted["topic"].is_string() &&
-                        wanted.contains("partition") && wanted["partition"].is_number_integer() &&
-                        wanted.contains("offset") && wanted["offset"].is_number_integer();
-  if (!is_whole) {
-    throw Refusal(400, "to set an offset takes a topic, a partition and an offset");
+void require_inactive(const std::string& id, const std::string& state) {
+  if (!state.empty() && state != "Empty" && state != "Dead") {
+    throw Refusal(409, fmt::format("group {} has active members, so its offsets cannot be reset", id),
+                  "stop its consumers, and wait until the group's state is Empty");
   }
-  number_field(wanted, "partition", 0, INT32_MAX);
-  number_field(wanted, "offset", INT64_MIN, INT64_MAX);
+}
+
+json set_offsets(KafkaCalls& client, const std::string& id, const json& wanted) {
+  const Offsets offsets = offsets_in(wanted);
   const HostPort coordinator = coordinator_of(client, id);
   const auto groups = groups_at(client, coordinator);
   const auto listed = std::ranges::find(groups, id, &ListedGroup::group_id);
-  if (listed != groups.end() && listed->group_type == "share") {
-    set_start_offset(client, coordinator, id, wanted);
-    return json::object();
+  if (listed != groups.end()) {
+    require_inactive(id, listed->group_state);
   }
-  kafka::OffsetCommitRequest request{.group_id = id};
-  auto& topic = request.topics.emplace_back();
-  topic.name = wanted["topic"];
-  auto& partition = topic.partitions.emplace_back();
-  partition.partition_index = wanted["partition"];
-  partition.committed_offset = wanted["offset"];
-  const auto reply =
-      client.ask<kafka::OffsetCommitResponse>(coordinator, request, offset_commit_by_name);
-  check(reply.message.topics.at(0).partitions.at(0).error_code, "offset of group " + id);
+  if (listed != groups.end() && listed->group_type == "share") {
+    set_start_offsets(client, coordinator, id, offsets);
+  } else {
+    commit_offsets(client, coordinator, id, offsets);
+  }
   return json::object();
 }
 

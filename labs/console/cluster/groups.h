@@ -25,8 +25,11 @@ int64_t lag_of(const Offsets& committed, const Offsets& ends);
 json list_groups(KafkaCalls& client);
 json describe_group(KafkaCalls& client, const std::string& id);
 
-// {"topic", "partition", "offset"}; the broker refuses it while the group has members.
-json reset_offset(KafkaCalls& client, const std::string& id, json wanted);
+// Throws a Refusal if a group in this state has members. Old brokers report an empty state.
+void require_inactive(const std::string& id, const std::string& state);
+
+// Takes {"topic", "partition", "offset"}, or a list of those as {"offsets"}.
+json set_offsets(KafkaCalls& client, const std::string& id, const json& wanted);
 
 // Groups that committed offsets of a topic: [{"id", "offsets": {"0": 142}}].
 json groups_reading(KafkaCalls& client, const kafka::MetadataResponse& metadata,

@@ -5,6 +5,7 @@ import { plural, t, withCode } from '../labels.mjs';
 import { number, span } from '../model/text.mjs';
 import { Chart, groupChart } from '../parts/chart.mjs';
 import { GroupHistory } from '../parts/group_history.mjs';
+import { GroupReset } from '../parts/group_reset.mjs';
 import { LongList } from '../parts/long_list.mjs';
 import { who } from '../parts/who.mjs';
 import { Refresh } from '../refresh.mjs';
@@ -46,6 +47,7 @@ export default class GroupsPlace {
       app.redraw();
     });
     this.chart = id === undefined ? undefined : new Chart(app, groupChart(id));
+    this.reset = id === undefined ? undefined : new GroupReset(app, id, () => this.refresh.now());
     this.ready = this.refresh.now();
   }
 
@@ -107,8 +109,7 @@ export default class GroupsPlace {
       h('h2', null, type === 'share' ? t('Start offsets') : t('Committed offsets'),
         h('small', null, lagSummary(offsets))),
       this.offsetTable(offsets, members),
-      !this.app.console.read_only && members.length > 0 &&
-        h('p', { class: 'soft after' }, t('To reset an offset, stop the members first.')));
+      !this.app.console.read_only && this.reset.view(this.answer));
   }
 
   memberTable(members) {
