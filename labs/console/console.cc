@@ -39,7 +39,17 @@ json describe_console(ConsoleParts& parts, const Request&) {
           {"layout", parts.plan.layout},
           {"language", language_of("")},
           {"languages", catalog_languages()},
-          {"cluster", parts.plan.is_cluster}};
+          {"cluster", parts.plan.is_cluster},
+          {"drill", parts.shows_drill}};
+}
+
+json describe_diagnoses(ConsoleParts& parts, const Request&) {
+  const ConsolePlan& plan = parts.plan;
+  json report = parts.diagnoses.report(plan.live, plan.bootstrap, plan.command_config);
+  if (parts.shows_drill) {
+    report["drill"] = true;
+  }
+  return report;
 }
 
 json describe_log(ConsoleParts& parts, const Request& request) {
@@ -55,6 +65,11 @@ json clean_up(ConsoleParts& parts, const Request& request) {
   check(metadata.topics.at(0).error_code, "topic " + request.path[2]);
   offsets_of(parts.cleanup, metadata, at_log_start);
   return json::object();
+}
+
+template <auto member>
+json ask_drills(ConsoleParts& parts, const Request& request) {
+  return (parts.drills.*member)(request);
 }
 
 // What is answered with JSON. A "*" stands for any part of the path.
@@ -98,7 +113,7 @@ constexpr std::array routes = {
           }},
     Route{"POST", "api/layout",
           [](ConsoleParts& parts, const Request& request) {
-            if (parts.plan.layout.empty() || !parts.course.why_no_orders().empty()) {
+            if (!parts.can_switch()) {
               throw Refusal(403, "this console cannot start brokers", "use a terminal: ./lab switch");
             }
             return change_layout(parts.plan.labs, object_in(request));
@@ -188,11 +203,13 @@ constexpr std::array routes = {
           [](ConsoleParts& parts, const Request& request) {
             return plan_reset(parts.client, request.path[2], request);
           }},
-    Route{"GET", "api/diagnoses",
-          [](ConsoleParts& parts, const Request&) {
-            const ConsolePlan& plan = parts.plan;
-            return parts.diagnoses.report(plan.live, plan.bootstrap, plan.command_config);
-          }},
+    Route{"GET", "api/diagnoses", &describe_diagnoses},
+    Route{"GET", "api/drills", &ask_drills<&Drills::list>},
+    Route{"GET", "api/drill", &ask_drills<&Drills::status>},
+    Route{"GET", "api/drill/review", &ask_drills<&Drills::review>},
+    Route{"POST", "api/drill/*", &ask_drills<&Drills::execute>},
+    Route{"GET", "api/drill/services/*/*", &ask_drills<&Drills::read_service>},
+    Route{"POST", "api/drill/services/*/*", &ask_drills<&Drills::change_service>},
     Route{"GET", "api/acls",
           [](ConsoleParts& parts, const Request&) { return list_acls(parts.client); }},
     Route{"GET", "api/runs", [](ConsoleParts& parts, const Request&) { return parts.runs.list(); }},
@@ -246,6 +263,11 @@ int64_t frame_in(const Request& request) {
   return number_in(request, "frame", 0, 1, INT64_MAX);
 }
 
+ConsolePlan without_recording(ConsolePlan plan) {
+  plan.live.clear();
+  return plan;
+}
+
 Refusal unknown_place(const Request& request) {
   return {404,
           fmt::format("the console has no {} /{}", request.method, fmt::join(request.path, "/"))};
@@ -254,7 +276,8 @@ Refusal unknown_place(const Request& request) {
 }  // namespace
 
 ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
-    : plan(std::move(chosen)),
+    : shows_drill(chosen.live == chosen.state / "drill/live"),
+      plan(shows_drill ? without_recording(std::move(chosen)) : std::move(chosen)),
       client(plan.bootstrap, kafka::evidence::console_client_id, plan.security),
       writer(plan.bootstrap, "console-page", plan.security),
       cleanup(plan.bootstrap, kafka::cleanup_client_id, plan.security),
@@ -269,7 +292,10 @@ ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
       runs(context, plan.labs, plan.state),
       course(context, {.program = plan.labs,
                        .is_read_only = plan.read_only,
-                       .is_unguarded = plan.is_unguarded}) {}
+                       .is_unguarded = plan.is_unguarded}),
+      drills({.program = plan.labs,
+              .may_act = course.why_no_orders().empty(),
+              .may_switch = can_switch()}) {}
 
 std::optional<Answer> Console::admit(Request& request, const Caller& caller) {
   request.is_of_learner = gate_->is_learner(caller);

@@ -12,6 +12,7 @@
 #include "labs/console/cluster/sampler.h"
 #include "labs/console/course/course.h"
 #include "labs/console/course/runs.h"
+#include "labs/console/drills/drills.h"
 #include "labs/console/live/live_diagnoses.h"
 #include "labs/console/live/live_feed.h"
 #include "labs/console/live/live_quorum.h"
@@ -41,7 +42,10 @@ struct ConsoleParts {
   ConsoleParts(asio::io_context& context, ConsolePlan chosen);
 
   std::filesystem::path cluster_program() const { return plan.is_cluster ? plan.labs : ""; }
+  bool can_switch() const { return !plan.layout.empty() && course.why_no_orders().empty(); }
 
+  // The brokers are a drill's. Their recording has the drill's setup, so `plan` does not name it.
+  bool shows_drill;
   ConsolePlan plan;
   KafkaCalls client;  // brokers leave its requests out of a live recording
   KafkaCalls writer;  // what the reader of the page does is recorded as any client's request
@@ -58,6 +62,7 @@ struct ConsoleParts {
   LiveSegments segments;
   Runs runs;
   Course course;
+  Drills drills;
 };
 
 class Console : public web::Application {

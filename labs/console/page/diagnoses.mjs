@@ -1,5 +1,5 @@
 // The diagnoses of the live recording (notes/manual/diagnoses.md). Every page shows their number, and
-// the page of a group or topic shows its own.
+// the page of a group or topic shows its own. During a drill, a link to the drill takes the number's place.
 import { get, path } from './api.mjs';
 import { plural, t, withCode } from './labels.mjs';
 import { clock } from './model/text.mjs';
@@ -21,7 +21,7 @@ import { h } from './view.mjs';
  */
 
 /** @typedef {{ title: string, text: string, group: string, count: number }} Summary */
-/** @typedef {{ diagnoses: Diagnosis[], past: Diagnosis[], clients: Summary[], groups: Summary[], summary: string }} Report */
+/** @typedef {{ diagnoses: Diagnosis[], past: Diagnosis[], clients: Summary[], groups: Summary[], summary: string, drill?: boolean }} Report */
 
 const refresh_ms = 3000;
 
@@ -36,15 +36,24 @@ export class Diagnoses {
     this.app = app;
   }
 
+  async follow(isFirst = true) {
+    const { live, drill } = this.app.console;
+    if (!document.hidden && (isFirst || live || drill)) await this.load();
+    setTimeout(() => this.follow(false), refresh_ms);
+  }
+
   // A failure takes the summary's place: it must not cover a page that is about something else.
-  async follow() {
-    if (!document.hidden) {
-      const shown = () => JSON.stringify([this.report.diagnoses, this.report.past, this.clientCount()]);
-      const before = shown();
-      this.report = await get('/api/diagnoses').catch((error) => emptyReport(error.message));
-      if (shown() !== before || location.pathname === '/diagnoses') this.app.redraw();
+  async load() {
+    const shown = () => JSON.stringify([this.report.diagnoses, this.report.past, this.clientCount()]);
+    const before = shown();
+    try {
+      this.report = await get('/api/diagnoses');
+      // Another tab or a terminal has started or ended a drill.
+      if (Boolean(this.report.drill) !== Boolean(this.app.console.drill)) await this.app.inform();
+    } catch (error) {
+      this.report = emptyReport(/** @type {Error} */ (error).message);
     }
-    if (this.app.console.live) setTimeout(() => this.follow(), refresh_ms);
+    if (shown() !== before || location.pathname === '/diagnoses') this.app.redraw();
   }
 
   clientCount() {
@@ -52,6 +61,10 @@ export class Diagnoses {
   }
 
   counter() {
+    if (this.app.console.drill) {
+      const isThere = location.pathname.split('/')[1] === 'drill';
+      return !isThere && h('a', { key: 'drill', class: 'counter', href: '/drill' }, `← ${t('Back to the drill')}`);
+    }
     const all = this.report.diagnoses;
     const problems = all.filter(({ level }) => level === 'problem').length;
     const clients = this.clientCount();
@@ -66,7 +79,7 @@ export class Diagnoses {
   /** @param {(one: Diagnosis) => boolean} isShown */
   list(isShown) {
     const cards = this.report.diagnoses.filter(isShown).map((one) => this.card(one));
-    return cards.length > 0 && h('div', { key: 'diagnoses' }, cards);
+    return !this.app.console.drill && cards.length > 0 && h('div', { key: 'diagnoses' }, cards);
   }
 
   /** @param {Diagnosis} one */

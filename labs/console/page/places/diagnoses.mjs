@@ -1,6 +1,6 @@
 // All current diagnoses, and the summary of each client and group: /diagnoses.
 import { path } from '../api.mjs';
-import { withCode } from '../labels.mjs';
+import { t, withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
 
 /** @type {(heading: string, all: import('../diagnoses.mjs').Summary[]) => unknown} */
@@ -33,6 +33,7 @@ export default class DiagnosesPlace {
 
   view() {
     const { diagnoses, clients, groups, summary } = this.app.diagnoses.report;
+    if (this.app.console.drill) return h('p', { class: 'empty' }, t('The console shows no diagnoses during a drill.'));
     if (!summary) return this.app.waiting('Examining the recording …');
     return h(
       'main',

@@ -1,0 +1,238 @@
+// One drill. /drill/NAME offers to start that drill, and shows it while it runs. /drill shows the drill that
+// runs, or offers a random one. With ?seed=N, a start repeats an earlier drill exactly.
+import { path } from '../api.mjs';
+import { loadPath, onwardFrom } from '../course/path.mjs';
+import { DrillState, read } from '../drills/drill_state.mjs';
+import { checkView, hintsView, reviewView } from '../drills/outcome.mjs';
+import { Services } from '../drills/services.mjs';
+import { shopView } from '../drills/shop.mjs';
+import { effortOf, inline, method_note } from '../drills/text.mjs';
+import { shownLanguage, t, withCode } from '../labels.mjs';
+import { copyable } from '../parts/copyable.mjs';
+import { h } from '../view.mjs';
+
+/** @typedef {import('../drills/types.mjs').Status} Status */
+
+export default class DrillPlace {
+  /** @type {import('../drills/types.mjs').List | undefined} */
+  list;
+  /** @type {import('../drills/types.mjs').Section[] | undefined} */
+  review;
+  loadedFor = ''; // the facts that `list` and `review` depend on
+
+  /**
+   * @param {import('../place.mjs').App} app
+   * @param {string[]} parts
+   */
+  constructor(app, [name]) {
+    this.app = app;
+    /** @type {string | undefined} */
+    this.name = name;
+    this.state = new DrillState(app, (status) => this.loadDetails(status));
+    this.services = new Services(this.state);
+    this.ready = this.state.refresh.now();
+  }
+
+  get title() {
+    return this.name ? t('Drill {}', this.name) : t('Drill');
+  }
+
+  close() {
+    this.state.refresh.stop();
+  }
+
+  about() {
+    const { state, name = '', seed = 0 } = this.state.status ?? {};
+    return state === 'running' && t('Drill {}, seed {}', name, seed);
+  }
+
+  /** @param {Status} status */
+  async loadDetails({ state, name, seed, review_open: isReviewOpen, last_check: check }) {
+    if (state !== 'running') this.services.panel = undefined;
+    if (state === 'changing') return;
+    // /drill becomes the address of the drill that it shows, and so it stays with that drill after the end.
+    if (!this.name && name && location.pathname === '/drill') {
+      this.name = name;
+      history.replaceState(null, '', path('drill', name));
+    }
+    const facts = JSON.stringify([state, name, seed, isReviewOpen, check?.verdict, shownLanguage()]);
+    if (facts !== this.loadedFor) {
+      this.list = await read('drills');
+      this.review = state === 'running' && isReviewOpen ? (await read('drill', 'review')).sections : undefined;
+      if (check?.verdict === 'passed') await loadPath(this.app);
+      this.loadedFor = facts;
+    }
+    await this.services.load();
+  }
+
+  view() {
+    const { status, pending } = this.state;
+    if (pending) {
+      const text = pending === 'start' ? t('Starting the nodes and the shop …') : t('Ending the drill …');
+      return h('p', { key: 'pending', class: 'empty', role: 'status' }, text);
+    }
+    if (!status || !this.list) return this.app.waiting(t('Loading the drill …'));
+    const isThisOne = status.state !== 'none' && [undefined, status.name].includes(this.name);
+    if (!isThisOne) return this.offerView(status);
+    return status.state === 'running' ? this.runningView(status) : this.interruptedView(status);
+  }
+
+  /**
+   * A button for a command of the drill. With a question, the learner has to confirm it.
+   * @type {(title: string, command: string, options?: { look?: string, body?: object, question?: string | false }) => unknown}
+   */
+  button(title, command, { look = 'plain', body, question } = {}) {
+    const { state } = this;
+    const onclick = () => (!question || confirm(question)) && state.execute([command], body);
+    const isAllowed = ['start', 'end'].includes(command) ? state.canSwitch : state.canAct;
+    const props = { key: command, class: look, 'aria-disabled': `${state.busy.has(command)}`, onclick };
+    return isAllowed && h('button', props, title);
+  }
+
+  /** @param {string} command what to type if this console must not replace the cluster */
+  terminalAdvice(command) {
+    const text = t('This console cannot start or end a drill. In a terminal, run `{}`.', command);
+    return !this.state.canSwitch && h('p', { class: 'soft' }, withCode(text));
+  }
+
+  /** @param {Status} status */
+  offerView({ state, name: other }) {
+    const drill = this.list?.drills.find(({ name }) => name === this.name);
+    const all = h('a', { href: '/drills' }, t('All drills'));
+    if (this.name && !drill) return h('p', { class: 'empty' }, t('There is no drill named {}.', this.name), ' ', all);
+    const seed = new URLSearchParams(location.search).get('seed');
+    const again = state !== 'none';
+    const body = { name: this.name, again, ...(seed && { seed: /^\d+$/.test(seed) ? Number(seed) : seed }) };
+    const start = again ? t('End it, and start this drill') : t('Start the drill');
+    return h(
+      'main',
+      { key: 'offer', class: 'drills' },
+      h('p', { class: 'soft' }, t('You are on call')),
+      h('h1', null, drill?.title ?? t('A random drill'), drill && h('small', null, effortOf(drill))),
+      drill?.passed && h('p', null, h('b', null, `✓ ${t('You have passed this drill.')}`)),
+      h(
+        'p',
+        null,
+        t(
+          'A drill starts three nodes and a small shop in which something is wrong. You get only a complaint. Find the cause, and repair it without losing an order.',
+        ),
+      ),
+      h('p', null, t('Your own brokers stop meanwhile. They come back with their topics when you end the drill.')),
+      again && h('p', null, h('a', { href: path('drill', other) }, t('The drill {} has not been ended.', other))),
+      h(
+        'p',
+        { class: 'drill-actions' },
+        drill?.passed && onwardFrom(`drill-${drill.name}`),
+        this.button(start, 'start', { look: drill?.passed ? 'plain' : 'plain strong', body }),
+        h('a', { href: method_note }, t('How to find a cause')),
+        all,
+      ),
+      this.terminalAdvice(`./lab drill start ${this.name ?? ''}`.trim()),
+    );
+  }
+
+  /** @param {Status} status */
+  interruptedView({ title }) {
+    return h(
+      'main',
+      { key: 'interrupted', class: 'drills' },
+      h('h1', null, title),
+      h('p', null, t('This drill was interrupted, for example by a reboot. Its nodes and its shop are not running.')),
+      h(
+        'p',
+        { class: 'drill-actions' },
+        this.button(t('Start the drill again'), 'start', { look: 'plain strong', body: { again: true } }),
+        this.button(t('End the drill'), 'end'),
+      ),
+      this.terminalAdvice('./lab drill end'),
+    );
+  }
+
+  /** @param {Status} status */
+  runningView(status) {
+    const { title, ticket, task, rules, hints, last_check: check } = status;
+    const isChecking = this.state.busy.has('check');
+    const brief = [
+      h('p', { class: 'soft' }, t('You are on call')),
+      h('h1', null, title),
+      h('blockquote', null, inline(ticket)),
+      h('p', null, h('b', null, t('Your task:')), ' ', inline(task)),
+      h(
+        'ul',
+        { class: 'drill-rules' },
+        rules.map((rule) => h('li', null, inline(rule))),
+      ),
+      h(
+        'div',
+        { 'aria-live': 'polite' },
+        isChecking
+          ? h('p', { class: 'soft' }, t('Sending test orders, and comparing all orders with the shipments …'))
+          : check && checkView(check),
+      ),
+      h('p', { class: 'drill-actions' }, this.actions(status)),
+      hintsView(hints),
+    ];
+    return h(
+      'main',
+      { key: 'running', class: 'drill' },
+      h('div', null, brief, this.terminalAdvice('./lab drill end')),
+      h(
+        'div',
+        null,
+        this.review && reviewView(this.review),
+        shopView(status),
+        this.services.view(status.services),
+        toolsView(status),
+      ),
+    );
+  }
+
+  /** @param {Status} status */
+  actions({ name, hints, hints_total: total, last_check: check, review_open: isReviewOpen }) {
+    const verdict = check?.verdict;
+    if (verdict === 'passed') return [onwardFrom(`drill-${name}`), this.button(t('End the drill'), 'end')];
+    const isHarmed = verdict === 'harmed';
+    return [
+      isHarmed && this.button(t('Start the drill again'), 'start', { look: 'plain strong', body: { again: true } }),
+      this.button(check ? t('Check again') : t('Check'), 'check', { look: isHarmed ? 'plain' : 'plain strong' }),
+      hints.length < total && this.button(t('Show hint {} of {}', hints.length + 1, total), 'hint'),
+      !isReviewOpen &&
+        this.button(t('Give up'), 'give-up', {
+          look: 'link',
+          question: t('Show the cause and the repair? This attempt then no longer counts as a pass.'),
+        }),
+      this.button(t('End the drill'), 'end', {
+        look: 'link',
+        question: !isReviewOpen && t('End the drill, and delete its cluster?'),
+      }),
+    ];
+  }
+}
+
+/** @type {(status: Status) => unknown} */
+function toolsView({ commands, metrics }) {
+  const links = [
+    ['/cluster', t('Cluster')],
+    ['/t', t('Topics')],
+    ['/groups', t('Groups')],
+    [method_note, t('How to find a cause')],
+  ];
+  return h(
+    'section',
+    { key: 'tools', class: 'drill-tools' },
+    h('h2', null, t('Where to look')),
+    h(
+      'p',
+      { class: 'drill-actions' },
+      links.map(([href, title]) => h('a', { href }, title)),
+    ),
+    h('p', { class: 'soft' }, t("In a terminal, Kafka's own tools work, too:")),
+    copyable(commands.join('\n')),
+    h(
+      'p',
+      { class: 'soft' },
+      t('The nodes serve their metrics here:'),
+      metrics.map((address) => [' ', h('code', null, address)]),
+    ),
+  );
+}

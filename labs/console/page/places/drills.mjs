@@ -1,0 +1,91 @@
+// All drills: /drills. They are grouped by complaint, and nothing here names a cause.
+import { path } from '../api.mjs';
+import { read } from '../drills/drill_state.mjs';
+import { effortOf, method_note } from '../drills/text.mjs';
+import { t } from '../labels.mjs';
+import { Refresh } from '../refresh.mjs';
+import { h } from '../view.mjs';
+
+const every_ms = 2000;
+
+export default class DrillsPlace {
+  /** @type {import('../drills/types.mjs').List | undefined} */
+  list;
+
+  /** @param {import('../place.mjs').App} app */
+  constructor(app) {
+    this.app = app;
+    const load = async () => {
+      await app.translated;
+      this.list = await read('drills');
+      app.redraw();
+    };
+    this.refresh = new Refresh(app, load, every_ms);
+    this.ready = this.refresh.now();
+  }
+
+  get title() {
+    return t('Drills');
+  }
+
+  close() {
+    this.refresh.stop();
+  }
+
+  view() {
+    if (!this.list) return this.app.waiting(t('Loading the drills …'));
+    const { drills, complaints, running } = this.list;
+    const passed = drills.filter((drill) => drill.passed).length;
+    return h(
+      'main',
+      { class: 'drills' },
+      h('h1', null, this.title, h('small', null, t('{} of {} passed', passed, drills.length))),
+      h(
+        'p',
+        null,
+        t(
+          'A drill starts three nodes and a small shop in which something is wrong. You get only a complaint. Find the cause, and repair it without losing an order.',
+        ),
+        ' ',
+        h('a', { href: method_note }, t('How to find a cause')),
+      ),
+      h(
+        'p',
+        null,
+        h('a', { class: 'plain', href: '/drill' }, running ? t('Open the running drill') : t('A random drill')),
+      ),
+      h(
+        'div',
+        { class: 'complaints' },
+        complaints.map(({ id, title }) =>
+          h(
+            'section',
+            { 'aria-label': title },
+            h('h2', null, title),
+            h(
+              'ul',
+              null,
+              drills.filter(({ complaint }) => complaint === id).map((drill) => item(drill, running)),
+            ),
+          ),
+        ),
+      ),
+    );
+  }
+}
+
+/** @type {(drill: import('../drills/types.mjs').Listed, running: string | null) => unknown} */
+const item = (drill, running) =>
+  h(
+    'li',
+    null,
+    h(
+      'span',
+      { role: 'img', 'aria-label': drill.passed ? t('passed') : t('not passed yet') },
+      drill.passed ? '✓' : '○',
+    ),
+    h('a', { href: path('drill', drill.name) }, drill.name),
+    h('span', { class: 'soft' }, effortOf(drill)),
+    drill.ends_course && h('span', { class: 'tag' }, t('ends the course')),
+    drill.name === running && h('span', { class: 'tag' }, t('running now')),
+  );

@@ -1,0 +1,163 @@
+"""The pages of the drills, with chosen answers. real_drill_test.py has a real drill."""
+
+import json
+from typing import Any
+
+import pytest
+from drill_steps import button
+from fake_console import FakeConsole
+from playwright.sync_api import expect
+
+Json = dict[str, Any]
+
+MARKUP = "<img src=x onerror=alert(1)>"
+LISTED = {"complaint": "not-shipped", "title": "Orders are not shipped", "minutes": 20, "ends_course": False}
+DRILLS = {
+    "drills": [
+        LISTED | {"name": "lima", "difficulty": 2, "passed": False},
+        LISTED | {"name": "kyoto", "difficulty": 3, "passed": True},
+    ],
+    "complaints": [{"id": "not-shipped", "title": "Orders are not shipped"}],
+    "running": None,
+}
+RUNNING: Json = {
+    "state": "running",
+    "name": "lima",
+    "seed": 4711,
+    "title": "Orders are not shipped",
+    "ticket": f"Customers wait for `orders[2]`. {MARKUP}",
+    "task": "Ship every order once.",
+    "rules": ["See [the ISR](notes/isr.md), [lab 21](labs/21_dead_letters/README.md) and [this](javascript:x)."],
+    "metrics": ["http://127.0.0.1:9592/metrics"],
+    "commands": ['eval "$(./lab env)"'],
+    "numbers": {"confirmed": 1240, "failing": 0, "shipped": 854, "waiting": 386},
+    "history": [{"ago_s": 600, "failing": 0, "waiting": 0}, {"ago_s": 0, "failing": 0, "waiting": 386}],
+    "services": [{"name": "shipping", "state": "running", "about": "reads `orders`"}],
+    "hints": [],
+    "hints_total": 3,
+    "last_check": None,
+    "review_open": False,
+}
+REVIEW = {"sections": [{"id": "cause", "title": "The cause", "text": "A bad record.", "commands": ["kcat -C"]}]}
+
+
+@pytest.fixture
+def status(console: FakeConsole) -> Json:
+    """The status of the drill that runs. A test may change it."""
+    running = dict(RUNNING)
+    console.answers["/api/console"] |= {"drill": True, "live": False, "layout": "drill", "why_no_grading": ""}
+    console.answers["/api/diagnoses"] |= {"drill": True}
+    console.answers |= {"/api/drills": DRILLS, "/api/drill": running, "/api/drill/review": REVIEW}
+    return running
+
+
+def answer_with_change(console: FakeConsole, command: str, target: Json, **change: object) -> None:
+    console.answers[f"/api/drill/{command}"] = lambda _: target.update(change) or {}
+
+
+def posted(console: FakeConsole) -> list[tuple[str, Json]]:
+    return [(path.split("?")[0], json.loads(body)) for path, body in console.asked_with("POST")]
+
+
+@pytest.mark.usefixtures("status")
+def test_the_list_has_complaints_difficulty_and_passes(console: FakeConsole) -> None:
+    console.open("/drills")
+    items = console.page.get_by_role("region", name="Orders are not shipped").get_by_role("listitem")
+    expect(items).to_have_text(["○limamedium · about 20 min", "✓kyotohard · about 20 min"])
+    expect(console.page.get_by_role("heading", level=1)).to_contain_text("1 of 2 passed")
+    expect(items.get_by_role("link", name="lima")).to_have_attribute("href", "/drill/lima")
+
+
+@pytest.mark.usefixtures("status")
+def test_a_running_drill_shows_its_texts_as_text_and_the_shops_numbers(console: FakeConsole) -> None:
+    console.open("/drill")
+    page = console.page
+    expect(page.locator("blockquote")).to_have_text(f"Customers wait for orders[2]. {MARKUP}")
+    links = page.locator(".drill-rules a").evaluate_all("links => links.map(link => link.getAttribute('href'))")
+    assert links == ["/notes/isr.md", "/lab/21"]
+    numbers = ["1,240 orders confirmed", "0 stuck at checkout", "! 386 waiting to be shipped"]
+    expect(page.locator(".shop-numbers p")).to_have_text(numbers)
+    expect(page.locator(".plain.strong")).to_have_text(["Check"])
+
+
+def test_hints_come_one_by_one_and_the_review_only_after_giving_up(console: FakeConsole, status: Json) -> None:
+    console.open("/drill/lima")
+    page = console.page
+    hints = ["Look at the group.", "One lag grows.", "Run diagnose."]
+    for count in (1, 2, 3):
+        answer_with_change(console, "hint", status, hints=hints[:count])
+        button(page, f"Show hint {count} of 3").click()
+        expect(page.get_by_role("list", name="Hints").get_by_role("listitem")).to_have_text(hints[:count])
+    expect(page.get_by_role("button", name="Show hint")).to_have_count(0)
+    answer_with_change(console, "give-up", status, review_open=True)
+    page.once("dialog", lambda dialog: dialog.dismiss())
+    button(page, "Give up").click()
+    assert not any("review" in path or "give-up" in path for _, path, _ in console.asked)
+    page.once("dialog", lambda dialog: dialog.accept())
+    button(page, "Give up").click()
+    expect(page.get_by_role("region", name="Review")).to_contain_text("A bad record.kcat -C")
+
+
+def test_harm_is_explained_and_leads_to_a_new_start(console: FakeConsole, status: Json) -> None:
+    findings = [{"code": "once", "state": "harmed", "text": "47 orders were shipped twice."}]
+    check = {"verdict": "harmed", "headline": "The repair did harm", "findings": findings, "advice": ""}
+    answer_with_change(console, "check", status, last_check=check, review_open=True)
+    answer_with_change(console, "start", status, last_check=None, review_open=False)
+    console.open("/drill")
+    page = console.page
+    button(page, "Check").click()
+    expect(page.get_by_role("region", name="Result of the last check")).to_contain_text("✕47 orders were shipped twice")
+    expect(page.get_by_role("region", name="Review")).to_be_visible()
+    expect(page.locator(".plain.strong")).to_have_text(["Start the drill again"])
+    button(page, "Start the drill again").click()
+    expect(button(page, "Check")).to_be_visible()
+    expect(page.get_by_role("region", name="Review")).to_have_count(0)
+    assert posted(console)[-1] == ("/api/drill/start", {"again": True})
+
+
+def test_a_typed_setting_survives_updates_and_only_it_is_saved(console: FakeConsole, status: Json) -> None:
+    settings = [{"name": "group.id", "value": "shipping"}, {"name": "acks", "value": "all"}]
+    answer = {"settings": settings, "needs_restart": False}
+    console.answers["/api/drill/services/shipping/settings"] = answer
+    console.open("/drill")
+    page = console.page
+    button(page, "Settings").click()
+    page.get_by_label("group.id").fill("parcels")
+    status["numbers"] = RUNNING["numbers"] | {"waiting": 400}
+    expect(page.get_by_text("! 400")).to_be_visible()
+    expect(page.get_by_label("group.id")).to_have_value("parcels")
+    answer["needs_restart"] = True
+    with page.expect_response(lambda response: response.request.method == "POST"):
+        button(page, "Save").click()
+    assert posted(console) == [("/api/drill/services/shipping/settings", {"settings": {"group.id": "parcels"}})]
+    expect(button(page, "Restart the service")).to_be_visible()
+
+
+def test_another_drill_is_offered_in_place_of_the_running_one(console: FakeConsole, status: Json) -> None:
+    answer_with_change(console, "start", status, name="kyoto", seed=7)
+    console.open("/drill/kyoto?seed=7")
+    page = console.page
+    expect(page.get_by_role("link", name="The drill lima has not been ended.")).to_be_visible()
+    button(page, "End it, and start this drill").click()
+    expect(page.get_by_text("Drill kyoto, seed 7")).to_be_visible()
+    assert posted(console) == [("/api/drill/start", {"name": "kyoto", "again": True, "seed": 7})]
+    console.open("/drill/atlantis")
+    expect(page.get_by_text("There is no drill named atlantis.")).to_be_visible()
+
+
+def test_an_interrupted_drill_can_be_started_again_or_ended(console: FakeConsole, status: Json) -> None:
+    status["state"] = "interrupted"
+    answer_with_change(console, "end", status, state="none")
+    console.open("/drill")
+    expect(button(console.page, "Start the drill again")).to_be_visible()
+    button(console.page, "End the drill").click()
+    expect(console.page.get_by_role("button", name="Start the drill", exact=True)).to_be_visible()
+    assert console.page.url.endswith("/drill/lima")
+
+
+@pytest.mark.usefixtures("status")
+def test_a_console_that_may_not_act_shows_the_drill_without_its_commands(console: FakeConsole) -> None:
+    console.answers["/api/console"]["why_no_grading"] = "this console was started with --read-only"
+    console.open("/drill")
+    expect(console.page.get_by_text("This console cannot start or end a drill.")).to_be_visible()
+    expect(console.page.locator("main").get_by_role("button")).to_have_text(["Logs", "Settings", "Copy"])
