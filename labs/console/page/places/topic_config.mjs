@@ -1,8 +1,8 @@
 // A topic's configuration: /t/NAME/config, or ?find=retention with some of it. It asks no partition's
 // leader, so a topic without one can be changed too.
 import { get, path, send } from '../api.mjs';
-import { sizeText } from '../model/preview.mjs';
-import { count } from '../model/text.mjs';
+import { plural, t } from '../labels.mjs';
+import { sourceOf, valueView, withoutTags } from '../parts/setting_value.mjs';
 import { topicTabs } from '../parts/topic_tabs.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
@@ -10,56 +10,11 @@ import { h } from '../view.mjs';
 /**
  * @typedef {import('../place.mjs').App} App
  * @typedef {import('../api.mjs').ApiError} ApiError
- * @typedef {{ name: string, value: string | null, source: string, sensitive?: boolean }} Value
+ * @typedef {import('../parts/setting_value.mjs').Value} Value
  * @typedef {Value & { default: Value | null, read_only: boolean, about: string }} Setting
  */
 
 const every_ms = 1500; // a broker learns of a change a moment after the controller
-/** @type {Record<string, string>} */
-const sources = {
-  topic: 'this topic',
-  broker: 'this broker (dynamic)',
-  cluster: 'all brokers (dynamic)',
-  static: 'server.properties',
-  default: 'built in',
-};
-/** @type {[number, string][]} */
-const units = [
-  [86_400_000, 'day'],
-  [3_600_000, 'hour'],
-  [60_000, 'minute'],
-  [1000, 'second'],
-];
-const long_max = '9223372036854775807';
-
-/**
- * Apache Kafka's descriptions are HTML.
- * @param {string} text
- */
-const withoutTags = (text) => text.replace(/<\/?(a|b|br|code|em|i|li|ol|p|strong|ul)\b[^>]*>/g, '');
-
-/**
- * @param {string} name
- * @param {string} value
- */
-function meaningOf(name, value) {
-  if (value === long_max) return 'no limit';
-  if (value === '-1' && /^(log\.)?retention\./.test(name)) return 'no limit';
-  if (/^\d+$/.test(value) && name.endsWith('.hours')) return meaningOf('.ms', `${Number(value) * 3_600_000}`);
-  if (!/^\d+$/.test(value) || Number(value) < 1000) return undefined;
-  if (name.endsWith('.bytes')) return sizeText(Number(value));
-  const unit = units.find(([ms]) => Number(value) % ms === 0);
-  return name.endsWith('.ms') && unit ? count(Number(value) / unit[0], unit[1]) : undefined;
-}
-
-/** @param {Value} setting */
-function valueView({ name, value, sensitive }) {
-  if (value === null || value === '') {
-    return h('span', { class: 'tag' }, sensitive ? 'hidden' : value === null ? 'not set' : 'empty');
-  }
-  const meaning = meaningOf(name, value);
-  return [h('code', null, value), meaning && h('span', { class: 'soft' }, ` (${meaning})`)];
-}
 
 /** @param {ApiError} error */
 const refusalView = (error) =>
@@ -90,7 +45,6 @@ export default class TopicConfigPlace {
   constructor(app, [name]) {
     this.app = app;
     this.name = name;
-    this.title = `${name} · configuration`;
     this.refresh = new Refresh(
       app,
       async () => {
@@ -100,6 +54,10 @@ export default class TopicConfigPlace {
       every_ms,
     );
     this.ready = this.refresh.now();
+  }
+
+  get title() {
+    return t('{} · configuration', this.name);
   }
 
   close() {
@@ -128,7 +86,7 @@ export default class TopicConfigPlace {
    */
   async change(where, what, body, done) {
     if (this.isBusy) return;
-    this.set({ isBusy: true, refused: null, done: 'Asking the controller …' });
+    this.set({ isBusy: true, refused: null, done: t('Asking the controller …') });
     try {
       await send('POST', path('api', 'topics', this.name, what), body);
       this.set({ isBusy: false, editing: '', focus: where, done: `✓ ${done}` });
@@ -180,12 +138,12 @@ export default class TopicConfigPlace {
         },
       },
       children,
-      h('button', { class: 'plain', type: 'button', onclick: () => this.cancel() }, 'Cancel'),
+      h('button', { class: 'plain', type: 'button', onclick: () => this.cancel() }, t('Cancel')),
     );
   }
 
   view() {
-    if (!this.topic) return this.app.waiting('Loading the configuration …');
+    if (!this.topic) return this.app.waiting(t('Loading the configuration …'));
     const { partitions, settings, internal } = this.topic;
     const own = settings.filter(({ source }) => source === 'topic');
     const shown = settings.filter(({ name }) => name.includes(this.find.trim()));
@@ -200,7 +158,14 @@ export default class TopicConfigPlace {
         h(
           'small',
           null,
-          `${count(partitions, 'partition')} · ${own.length} of ${count(settings.length, 'setting')} set for this topic`,
+          plural('{} partition', '{} partitions', partitions),
+          ' · ',
+          plural(
+            '{1} of {0} setting set for this topic',
+            '{1} of {0} settings set for this topic',
+            settings.length,
+            own.length,
+          ),
         ),
         this.canChange &&
           !internal &&
@@ -212,7 +177,7 @@ export default class TopicConfigPlace {
               drawn: this.editing === 'partitions' ? () => {} : this.focused('partitions'),
               onclick: () => (this.editing === 'partitions' ? this.cancel() : this.edit('partitions')),
             },
-            'Add partitions',
+            t('Add partitions'),
           ),
       ),
       topicTabs(this.name, 'Configuration'),
@@ -222,14 +187,14 @@ export default class TopicConfigPlace {
         { key: 'tools', class: 'tools' },
         h('input', {
           type: 'search',
-          placeholder: 'Name',
-          'aria-label': 'Find settings by name',
+          placeholder: t('Name'),
+          'aria-label': t('Find settings by name'),
           value: this.find,
           oninput: (/** @type {{ target: HTMLInputElement }} */ { target }) => this.search(target.value),
         }),
         h('span', { role: 'status' }, this.done),
       ),
-      shown.length === 0 ? h('p', { key: 'none', class: 'soft' }, 'No setting matches.') : this.table(shown),
+      shown.length === 0 ? h('p', { key: 'none', class: 'soft' }, t('No setting matches.')) : this.table(shown),
     );
   }
 
@@ -248,7 +213,7 @@ export default class TopicConfigPlace {
         'partitions',
         'partitions',
         { partitions: Number(total) },
-        `${this.name} has ${count(Number(total), 'partition')} now.`,
+        plural('{1} has {0} partition now.', '{1} has {0} partitions now.', Number(total), this.name),
       );
     return h(
       'div',
@@ -256,10 +221,11 @@ export default class TopicConfigPlace {
       h(
         'p',
         { id: 'about-keys' },
-        h('b', null, 'Many keys will move to another partition. '),
-        'A producer picks the partition from the hash of the key and the number of partitions. ' +
-          "Existing records stay where they are, so a consumer can get a key's new records before its old ones. " +
-          "Compaction does not remove a key's old value from its old partition. You cannot remove partitions later.",
+        h('b', null, t('Many keys will move to another partition.')),
+        ' ',
+        t(
+          "A producer picks the partition from the hash of the key and the number of partitions. Existing records stay where they are, so a consumer can get a key's new records before its old ones. Compaction does not remove a key's old value from its old partition. You cannot remove partitions later.",
+        ),
       ),
       this.form(
         { class: 'inline' },
@@ -267,7 +233,8 @@ export default class TopicConfigPlace {
         h(
           'label',
           null,
-          'Partitions in total ',
+          t('Partitions in total'),
+          ' ',
           h('input', {
             name: 'wanted',
             type: 'number',
@@ -280,7 +247,7 @@ export default class TopicConfigPlace {
             }),
           }),
         ),
-        h('button', { class: 'plain strong' }, 'Add'),
+        h('button', { class: 'plain strong' }, t('Add')),
       ),
       this.refused?.where === 'partitions' && refusalView(this.refused.error),
     );
@@ -297,7 +264,7 @@ export default class TopicConfigPlace {
         h(
           'tr',
           null,
-          ['Setting', 'Value', 'Source', 'Default', this.canChange && 'Change']
+          [t('Setting'), t('Value'), t('Source'), t('Default'), this.canChange && t('Change')]
             .filter(Boolean)
             .map((title) => h('th', { scope: 'col' }, title)),
         ),
@@ -315,10 +282,7 @@ export default class TopicConfigPlace {
     const { name, source, default: fallback, about } = setting;
     const isOwn = source === 'topic';
     /** @param {Value} of */
-    const origin = (of) => [
-      sources[of.source] ?? of.source,
-      of.name !== name && h('div', null, h('code', null, of.name)),
-    ];
+    const origin = (of) => [sourceOf(of.source), of.name !== name && h('div', null, h('code', null, of.name))];
     return h(
       'tr',
       { key: name, class: isOwn ? 'own' : '' },
@@ -327,16 +291,16 @@ export default class TopicConfigPlace {
       h(
         'td',
         { class: 'soft' },
-        isOwn ? h('b', null, sources.topic) : source === 'default' ? sources.default : origin(fallback ?? setting),
+        isOwn ? h('b', null, sourceOf(source)) : source === 'default' ? sourceOf(source) : origin(fallback ?? setting),
       ),
       h(
         'td',
         null,
         !isOwn
-          ? h('span', { class: 'soft' }, 'the same')
+          ? h('span', { class: 'soft' }, t('the same'))
           : fallback
             ? [valueView(fallback), h('div', { class: 'soft' }, origin(fallback))]
-            : h('span', { class: 'soft' }, 'not reported'),
+            : h('span', { class: 'soft' }, t('not reported')),
       ),
       this.canChange && h('td', null, !setting.read_only && this.buttons(name, isOwn)),
     );
@@ -347,7 +311,7 @@ export default class TopicConfigPlace {
    * @param {boolean} isOwn
    */
   buttons(name, isOwn) {
-    const reset = () => this.change(name, 'config', { config: { [name]: null } }, `${name} has its default again.`);
+    const reset = () => this.change(name, 'config', { config: { [name]: null } }, t('{} has its default again.', name));
     return h(
       'span',
       { class: 'buttons' },
@@ -355,14 +319,15 @@ export default class TopicConfigPlace {
         'button',
         {
           class: 'link',
-          'aria-label': `Edit ${name}`,
+          'aria-label': t('Edit {}', name),
           'aria-expanded': `${this.editing === name}`,
           drawn: this.editing === name ? () => {} : this.focused(name),
           onclick: () => (this.editing === name ? this.cancel() : this.edit(name)),
         },
-        'Edit',
+        t('Edit'),
       ),
-      isOwn && h('button', { class: 'link', 'aria-label': `Reset ${name} to its default`, onclick: reset }, 'Reset'),
+      isOwn &&
+        h('button', { class: 'link', 'aria-label': t('Reset {} to its default', name), onclick: reset }, t('Reset')),
     );
   }
 
@@ -371,7 +336,12 @@ export default class TopicConfigPlace {
     const error = this.refused?.where === name && this.refused.error;
     /** @param {string} wanted */
     const save = (wanted) =>
-      this.change(name, 'config', { config: { [name]: wanted.trim() } }, `${name} is ${wanted.trim() || 'empty'} now.`);
+      this.change(
+        name,
+        'config',
+        { config: { [name]: wanted.trim() } },
+        t('{} is {} now.', name, wanted.trim() || t('empty')),
+      );
     return (
       (this.editing === name || error) &&
       h(
@@ -381,20 +351,20 @@ export default class TopicConfigPlace {
           'td',
           { colspan: 5 },
           this.editing === name && [
-            h('p', { class: 'soft' }, withoutTags(about)),
+            h('p', { class: 'soft', lang: 'en' }, withoutTags(about)),
             this.form(
               { class: 'inline' },
               save,
               h('input', {
                 name: 'wanted',
-                'aria-label': `Value of ${name}`,
+                'aria-label': t('Value of {}', name),
                 autocomplete: 'off',
                 drawn: this.focused(name, (input) => {
                   input.value = value ?? '';
                   input.select();
                 }),
               }),
-              h('button', { class: 'plain strong' }, 'Save'),
+              h('button', { class: 'plain strong' }, t('Save')),
             ),
           ],
           error && refusalView(error),
