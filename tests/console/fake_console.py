@@ -9,7 +9,7 @@ nowhere; the browser's requests are answered here.
 import json
 import urllib.parse
 
-from cluster_answers import NO_READINGS
+from cluster_answers import NO_READINGS, cluster, node
 from support.folders import ROOT
 
 PAGE = ROOT / "labs/console/page"
@@ -91,6 +91,8 @@ class FakeConsole:
 
     def answer_api(self, route, name, query):
         made = self.answers.get(name, NO_READINGS if name.startswith("/api/charts/") else None)
+        if name == "/api/cluster" and "nodes" in query:  # the banner asks on every page
+            made = made or cluster(node(1), commands=False)
         if name.endswith("/beginning"):
             made = made or {}
         if callable(made):
