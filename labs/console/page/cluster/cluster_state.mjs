@@ -7,7 +7,11 @@ import { Layout } from './layout.mjs';
 /**
  * @typedef {import('../model/cluster.mjs').Cluster} Cluster
  * @typedef {import('../model/quorum.mjs').Picture} Picture
- * @typedef {{ every_ms?: number, query?: () => string[][], received?: (cluster: Cluster) => void }} Options
+ * @typedef {object} Options
+ * @property {number} [every_ms]
+ * @property {() => string[][]} [query]
+ * @property {(cluster: Cluster) => void} [received]
+ * @property {boolean} [isSilentOnFailure] load() only keeps the failure, because the place reports its own
  */
 
 export class ClusterState {
@@ -45,13 +49,19 @@ export class ClusterState {
     if (turn < this.taken) return; // a later request has returned first
     const wasConsoleDown = this.failure?.status === 0;
     Object.assign(this, { failure, taken: turn });
-    if (failure) throw failure;
+    if (failure && !this.options.isSilentOnFailure) throw failure;
+    if (failure) return this.app.redraw();
     // ./lab switch in a terminal replaces the cluster, and then the console.
     const isReplaced = wasConsoleDown || (this.cluster && cluster.cluster_id !== this.cluster.cluster_id);
     Object.assign(this, { cluster, time: Date.now() });
     this.options.received?.(cluster);
     this.app.redraw();
     if (isReplaced) await this.app.inform();
+  }
+
+  /** @param {ClusterState} other */
+  copy({ cluster, failure, time }) {
+    Object.assign(this, { cluster, failure, time });
   }
 
   get isLoaded() {

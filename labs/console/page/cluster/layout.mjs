@@ -27,7 +27,8 @@ export class Layout {
 
   /** The layout that runs; empty if this page cannot change it. */
   get current() {
-    return this.app.console.why_no_grading ? '' : (this.app.console.layout ?? '');
+    const { why_no_grading: whyNot, drill, layout = '' } = this.app.console;
+    return whyNot || drill ? '' : layout;
   }
 
   /** @param {string} layout */

@@ -48,6 +48,7 @@ export function layoutStep(state, layout, beforeSwitch) {
   if (state.app.console.read_only) {
     return { words: t('The experiment creates topics, so it needs a console without `--read-only`.') };
   }
+  if (state.app.console.drill) return { words: t('A drill is running. End it before you start an experiment.') };
   if (!layout || state.layout === layout) return undefined;
   const { needs, button } = layouts()[layout];
   const file = missingComposeFile(state, layout);
@@ -110,6 +111,10 @@ export function differenceFrom(state, expected, order) {
   return link ? t('The link between nodes {} and {} is cut.', link.from, link.to) : '';
 }
 
+/** @type {(nodes: NodeState[], cluster: ClusterState['cluster']) => boolean} */
+const needsHealing = (nodes, cluster) =>
+  nodes.some(({ condition }) => condition === 'paused') || Boolean(cluster?.links.some(({ cut }) => cut));
+
 // A node is ready only when a majority runs, so the restarts go side by side.
 /** @type {(state: ClusterState, order: Order) => Promise<void>} */
 export async function perform(state, { name, node }) {
@@ -118,11 +123,21 @@ export async function perform(state, { name, node }) {
     return;
   }
   const { nodes, cluster } = state;
-  if (nodes.some(({ condition }) => condition === 'paused') || cluster?.links.some(({ cut }) => cut)) {
-    await perform(state, { name: 'heal' });
-  }
+  if (needsHealing(nodes, cluster)) await perform(state, { name: 'heal' });
   const dead = nodes.filter(({ condition }) => condition === 'dead');
   await Promise.all(dead.map(({ id }) => perform(state, { name: 'revive', node: id })));
+}
+
+/**
+ * What to type in place of the order `restore`.
+ * @type {(state: ClusterState) => string}
+ */
+export function restoringCommand({ app, nodes, cluster }) {
+  if (app.console.labs === false) return 'docker compose start';
+  const dead = nodes.filter(({ condition }) => condition === 'dead');
+  return [...(needsHealing(nodes, cluster) ? ['heal'] : []), ...dead.map(({ id }) => `restart ${id}`)]
+    .map((words) => `./lab cluster ${words}`)
+    .join('; ');
 }
 
 // In the compose files, a node's host is the name of its container.
@@ -151,16 +166,27 @@ export function orderStep(state, order, words) {
   return { words: asking, command: `docker ${isKill ? 'kill' : 'start'} ${nodes.map(({ host }) => host).join(' ')}` };
 }
 
+/** @type {(state: ClusterState) => Step | undefined} */
+function restoringStep(state) {
+  const difference = differenceFrom(state, {});
+  if (!difference) return undefined;
+  return orderStep(state, { name: 'restore' }, `${difference} ${t('The round needs all nodes.')}`);
+}
+
 /**
- * Nothing if some broker responds, and so does each controller that is no broker.
+ * Nothing if the cluster can serve the round. An experiment without a layout plans no death, and any node may
+ * lead its topic, so it needs all nodes of ./lab cluster or of a compose file.
  * @type {(state: ClusterState, layout?: string) => Step | undefined}
  */
 export function silenceStep(state, layout) {
   if (state.failure?.status === 0) return { words: t('The console is not responding') };
   const { nodes, failure } = state;
   if (!layout) {
+    const restoring = state.canControl || (!failure && nodes.every(isContainer)) ? restoringStep(state) : undefined;
+    if (restoring) return restoring;
     const isSilent = failure ?? nodes.every(({ isBroker, condition }) => !isBroker || condition);
-    return isSilent ? startingAll(state, t('No broker responds.')) : undefined;
+    if (isSilent) return startingAll(state, t('No broker responds.'));
+    if (!nodes.every(isContainer)) return undefined;
   }
   const silent = nodes.find(({ isBroker, isReady, condition }) => !isBroker && !isReady && !condition);
   return silent && orderStep(state, { name: 'revive', node: silent.id }, t('Node {} does not respond.', silent.id));
@@ -171,8 +197,6 @@ export function silenceStep(state, layout) {
  * @type {(state: ClusterState) => Step | undefined}
  */
 export function preparationStep(state) {
-  const difference = differenceFrom(state, {});
-  if (difference) return orderStep(state, { name: 'restore' }, `${difference} ${t('The round needs all nodes.')}`);
   const starting = state.nodes.find(({ isReady }) => !isReady);
-  return starting && { words: t('Node {} is not ready yet …', starting.id) };
+  return restoringStep(state) ?? (starting && { words: t('Node {} is not ready yet …', starting.id) });
 }

@@ -14,6 +14,8 @@
  * @property {boolean} isVoter
  * @property {string} [host]
  * @property {number} [port]
+ * @typedef {{ isTotal: boolean, nodes: NodeState[], links: import('./cluster.mjs').Link[] }} Outage
+ *   `links` has the cuts that cut no node off
  */
 
 const fetch_ms_max = 5000; // a voter that runs fetches twice a second
@@ -63,6 +65,21 @@ const localStates = ({ brokers }) =>
  */
 export const statesOf = (cluster, isUnreachable) =>
   (cluster.commands ? localStates(cluster) : describedStates(cluster, isUnreachable)).sort((a, b) => a.id - b.id);
+
+/**
+ * What keeps the cluster from being whole; nothing if it is.
+ * @type {(all: NodeState[], cluster: Cluster | undefined, isUnreachable: boolean) => Outage | undefined}
+ */
+export function outageOf(all, cluster, isUnreachable) {
+  const isSilentController = (/** @type {NodeState} */ node) => !cluster?.commands && !node.isBroker && !node.isReady;
+  const nodes = all
+    .map((node) => (isSilentController(node) ? { ...node, condition: 'offline' } : node))
+    .filter(({ condition }) => condition);
+  const isCutOff = (/** @type {number} */ node) =>
+    nodes.some(({ id, condition }) => id === node && condition === 'cut');
+  const links = cluster?.links.filter(({ from, to, cut }) => cut && !isCutOff(from) && !isCutOff(to)) ?? [];
+  return isUnreachable || nodes.length + links.length > 0 ? { isTotal: isUnreachable, nodes, links } : undefined;
+}
 
 /**
  * The name of the layout, as ./lab switch has it, or "other". Empty if too few nodes respond to tell.

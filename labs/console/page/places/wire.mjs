@@ -12,9 +12,10 @@ const rest_factor = 3;
 const rest_ms_max = 500;
 
 // The other pages ask the brokers themselves.
-const nothingRecorded = ({ labs }) => h('main', { class: 'welcome' },
+const nothingRecorded = ({ labs, drill }) => h('main', { class: 'welcome' },
   h('h1', null, 'Nothing is recorded here'),
-  h('p', null, 'This page shows what clients and brokers say to each other. ',
+  drill ? h('p', null, t('The Wire page is off during a drill, because a real cluster keeps no such recording.'), ' ',
+    h('a', { href: '/drill' }, t('Back to the drill'))) : h('p', null, 'This page shows what clients and brokers say to each other. ',
     labs === false ? "It needs a broker's live recording, which the console's option --live names." : [h('code', null, './lab up'),
     ' starts a broker that records it. For any other Kafka, ',
     h('code', null, './lab tap HOST:PORT'), ' records what passes through it.']));
