@@ -159,7 +159,7 @@ export default class LabPlace extends CoursePlace {
     if (command === 'quiz') return button(t('Questions'), () => this.show());
     const link = (/** @type {string} */ words, query = '') =>
       h('a', { href: `/lab/${id}/result${query}`, title: code }, words);
-    if (rows) return link(t('Rows: {}', rows.replaceAll(',', ', ')), `?${new URLSearchParams({ rows })}`);
+    if (rows) return link(t('The list of requests'), `?${new URLSearchParams({ rows })}`);
     return link(command === 'replay' ? t('Replay') : t('Result'));
   }
 
