@@ -40,7 +40,7 @@ export default class DiagnosesPlace {
       { class: 'list-place' },
       h('h1', null, 'Diagnoses', h('small', null, `${diagnoses.length}`)),
       this.app.diagnoses.list(() => true),
-      h('p', { class: 'soft' }, summary),
+      h('p', { class: 'soft' }, withCode(summary)),
       summaries('Clients', clients),
       summaries('Groups', groups),
     );
