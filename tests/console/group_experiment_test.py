@@ -8,7 +8,7 @@ import time
 import pytest
 from confluent_kafka import Consumer, KafkaError, TopicPartition
 from confluent_kafka.admin import AdminClient
-from experiment_page import button, picture, take_round
+from experiment_page import button, picture, take_round, task_state
 from playwright.sync_api import expect
 from real_console import RealConsole
 
@@ -99,31 +99,46 @@ def page(experiment, new_page):
 
 @pytest.mark.timeout(600)
 @pytest.mark.long
-def test_each_guided_round_shows_what_its_correct_prediction_says(experiment, page):
-    start, add = "Start three consumers", "Add consumer D"
+def test_each_guided_round_shows_what_its_correct_prediction_says(experiment, page, new_page):
+    add, live = "Add consumer D", new_page()  # a result keeps the picture of its moment, but another tab goes on
+    live.goto(page.url)
     button(page, "Start the experiment").click()
-    guide = take_round(page, "gets a quarter", [start, add])
+    guide = take_round(page, "gets a quarter", [add])
     expect(guide).to_contain_text(re.compile("assigns whole partitions.*D got 0 partitions, and processed 0 orders"))
     assert experiment.check_owners(page) == (4, 3)
 
     button(page, "Next round").click()
-    take_round(page, "processed twice", [start, "Stop consumer A", add, "Kill consumer B"])
+    take_round(page, "processed twice", ["Stop consumer A", add, "Kill consumer B"])
     assert experiment.check_owners(page) == (2, 3)
-    twice = [row["twice"] for row in experiment.check_counts(page)]
+    twice = [row["twice"] for row in experiment.check_counts(live)]
     assert twice[0] > 0 == twice[1] == twice[2]
     page.reload()
     expect(guide).to_contain_text(re.compile(f"and 0 orders were processed twice. The kill .* and {twice[0]} order"))
+    expect(card(page, "C")).to_contain_text("owns partition")
     after_stop, after_kill = map(float, re.findall(r"paused the partition for (\S+) s", guide.inner_text()))
     assert after_stop < after_kill
 
     button(page, "Next round").click()
-    take_round(page, "Skip the question", [start, "Make one key hot", add])
+    take_round(page, "Skip the question", ["Make one key hot", add])
     expect(card(page, "D")).to_contain_text("idle")
+    button(page, "Finish").click()
+    expect(task_state(page)).to_contain_text(re.compile("Not yet: the topic has 3 partitions.* 3 of 4"))
+    picture(page, "groups-ending")
     *others, hot = sorted(row["lag"] for row in experiment.check_counts(page))
     assert hot > sum(others)
-    button(page, "Finish").click()
-    expect(guide.get_by_role("listitem")).to_have_count(3)
-    picture(page, "summary")
+    expect(task_state(page)).to_contain_text("Not yet: no consumers are running")
+    experiment.execute("start", partitions=4, consumers=4, keys="many")
+    expect(task_state(page)).to_contain_text(re.compile("Solved: .* 4 of 4"))
+
+
+def test_a_change_from_outside_interrupts_the_round(experiment, page):
+    button(page, "Start the experiment").click()
+    for command, body, words in [("add", {"group": "billing"}, "added"), ("orders", {"keys": "hot"}, "changed")]:
+        expect(card(page, "C")).to_be_visible()
+        experiment.execute(command, **body)
+        expect(page.get_by_role("status")).to_contain_text(f"Something else has {words}")
+        button(page, "Repeat the round").click()
+        expect(button(page, "Repeat the round")).to_have_count(0)
 
 
 @pytest.mark.long

@@ -32,17 +32,21 @@ def guide(console):
 
     console.answers["/api/customers/start"] = start
     console.open("/cluster")
+    console.page.get_by_role("link", name="what is lost when the leader dies").click()
     made = console.page.get_by_role("region", name="Experiment")
-    for name in ("Start the experiment", "Skip the question", "Send orders with acks=1"):
+    for name in ("Start the experiment", "They all survive.*"):
         button(made, name).click()
     expect(made.locator("pre")).to_have_text("docker kill kafka1")
     return made
 
 
-def test_the_guide_shows_each_command_and_waits_for_its_effect(console, guide):
+@pytest.mark.parametrize("lost, marks", [(21, 1), (0, 0)])
+def test_the_guide_shows_each_command_and_waits_for_its_effect(console, guide, lost, marks):
     console.answers["/api/cluster"] = two_brokers(dead=1)
     expect(guide).to_contain_text("The follower takes over")
-    console.answers["/api/customers"] = TALLY | {"leader": 2, "acknowledged": 300, "lost": 21}
+    console.answers["/api/customers"] = TALLY | {"leader": 2, "acknowledged": 210}
+    expect(console.page.locator(".counts dd").first).to_have_text("210")
+    console.answers["/api/customers"] = TALLY | {"leader": 2, "acknowledged": 300, "read": 279, "lost": lost}
     expect(guide.locator("pre")).to_have_text("docker start kafka1")
     console.page.reload()
     expect(guide.locator("pre")).to_have_text("docker start kafka1")
@@ -53,7 +57,8 @@ def test_the_guide_shows_each_command_and_waits_for_its_effect(console, guide):
 
     console.answers |= {"/api/cluster": two_brokers(), "/api/customers/stop": stop}
     button(guide, "Stop and count").click()
-    expect(guide).to_contain_text("the cluster lost 21 acknowledged orders")
+    expect(guide).to_contain_text(f"the cluster lost {lost} acknowledged orders")
+    expect(guide.locator(".incorrect")).to_have_count(marks)
     assert [path for path, _ in console.asked_with("POST")] == ["/api/customers/start", "/api/customers/stop"]
 
 
@@ -63,7 +68,8 @@ def test_killing_the_follower_interrupts_the_round(console, guide):
     button(guide, "Repeat the round").click()
     expect(guide.locator("pre")).to_have_text("docker start kafka2")
     console.answers["/api/cluster"] = two_brokers()
-    expect(button(guide, "Send orders with acks=1")).to_be_visible()
+    expect(guide.locator("pre")).to_have_text("docker kill kafka1")
+    assert [path for path, _ in console.asked_with("POST")] == ["/api/customers/start"] * 2
 
 
 def test_the_round_waits_for_a_dead_controller(console, guide):
@@ -77,3 +83,14 @@ def test_the_round_waits_for_a_dead_controller(console, guide):
 def test_customers_that_stop_elsewhere_interrupt_the_round(console, guide, tally):
     console.answers["/api/customers"] = tally
     expect(guide).to_contain_text("This round's customers have stopped")
+
+
+def test_a_round_that_cannot_start_offers_a_button_and_does_not_retry_by_itself(console):
+    console.answers["/api/console"] |= {"labs": False, "bootstrap": "kafka1:9092,kafka2:9092"}
+    console.answers["/api/cluster"] = two_brokers()
+    console.missing.add("/api/customers/start")
+    console.open("/cluster?experiment")
+    button(console.page, "Start the experiment").click()
+    expect(button(console.page, "Send orders with acks=1")).to_have_attribute("aria-disabled", "false")
+    expect(console.page.get_by_role("alert")).to_contain_text("there is no /api/customers/start")
+    assert len(console.asked_with("POST")) == 1

@@ -1,5 +1,5 @@
-"""The three experiments on one log. Each button is clicked on one broker, and the command that the page shows
-for it is typed for a second one. After each step, librdkafka must read from both what the picture shows."""
+"""The three experiments on one log. Each button is clicked on one broker, and the command that the page then
+shows is typed for a second one. After each step, librdkafka must read from both what the picture shows."""
 
 import contextlib
 import os
@@ -11,9 +11,9 @@ import time
 from pathlib import Path
 
 import pytest
-from confluent_kafka import Consumer, TopicPartition
-from confluent_kafka.admin import AdminClient
-from experiment_page import button, picture
+from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewPartitions
+from experiment_page import button, picture, task_state
 from playwright.sync_api import expect
 from real_console import RealConsole
 
@@ -42,32 +42,29 @@ DRAWN = """() => [...document.querySelectorAll('.log-picture')].flatMap((log) =>
   ]);
 }).sort()"""
 
-# For each round: the correct prediction, the result, and the words on the cells that are not ordinary records.
+# For each round: the correct prediction, and each result with the words on the cells that are not ordinary records.
 ROUNDS = {
-    "partitions": [
-        ("the third may go elsewhere", "Bob's orders went to the partitions 0, 0 and 2.", []),
-        ("All four orders", "try-shipping got bread, tea, rice, jam. Records in the log: 5. The lags are 2 and 1.", []),
-        ("Only the fourth order", "try-billing got tea, rice after the rewind. try-audit got soap.", []),
-    ],
-    "retention": [
-        ("The three in the first", "the offsets 0, 1, 2. try-billing had not read 2 of these orders.", ["deleted"] * 3),
-        (
-            "Kyiv, Riga and Bern",
-            "0, 1. Only when the active segment was closed did it also remove 2, 5.",
-            ["compacted"] * 4,
-        ),
-        ("Only the tombstone", "removed offset 1. The tombstone has offset 3.", ["compacted", "tombstone"]),
-    ],
-    "delivery": [
-        ("Never", "the shipments are tea, rice. Shipments of bread: 0.", []),
-        ("Twice", "the shipments are bread, bread, tea, rice. Shipments of bread: 2.", []),
-        (
-            "Only bread",
-            "got bread while the transaction was open. After the restart, it got bread, rice, tea, "
-            "and read_uncommitted got bread, tea, rice, tea.",
-            ["aborted", "marker", "marker"],
-        ),
-    ],
+    "partitions": {
+        "the third may go elsewhere": {"Bob's orders went to the partitions 0, 0 and 2.": []},
+        "All four orders": {"group got bread, tea, rice, jam.": [], "a lag of 2, and the second group a lag of 1.": []},
+        "Only the fourth order": {"the new group got 1 of the 4 orders: soap.": []},
+    },
+    "retention": {
+        "The three in the first": {"the offsets 0, 1, 2. try-billing had not read 2 of these orders.": ["deleted"] * 3},
+        "Kyiv, Riga and Bern": {
+            "the offsets 0, 1. The key ann still has Kyiv, Riga, Bern.": ["compacted"] * 2,
+            "the offsets 2, 5. The key ann still has Bern.": ["compacted"] * 4,
+        },
+        "Only the tombstone": {"removed offset 1. The tombstone has offset 3.": ["compacted", "tombstone"]},
+    },
+    "delivery": {
+        "Never": {"the shipments are tea, rice. Shipments of bread: 0.": []},
+        "Twice": {"the shipments are bread, bread, tea, rice. Shipments of bread: 2.": []},
+        "Only bread": {
+            "read_committed got bread, and read_uncommitted got bread, tea, rice.": ["still open"],
+            "got bread, rice, tea, and read_uncommitted got bread, tea, rice, tea.": ["aborted", "marker", "marker"],
+        },
+    },
 }
 
 
@@ -103,6 +100,7 @@ class Bench:
     def __init__(self, page, console, clicked, typed, tools):
         self.page, self.address, self.clicked, self.typed = page, console.address, clicked, typed
         self.guide = page.get_by_role("region", name="Experiment")
+        self.is_folded = True
         path = os.pathsep.join([str(tools), str(Path(sys.executable).parent), os.environ["PATH"]])
         self.environment = os.environ | {"PATH": path, "BOOTSTRAP": typed.bootstrap}
 
@@ -110,14 +108,21 @@ class Bench:
         """By keyboard."""
         expect(control).to_have_attribute("aria-disabled", "false")
         control.focus()
-        terminal = self.page.get_by_role("region", name="The same in a terminal")
-        expect(terminal).to_contain_text(f'"{control.inner_text()}"')
-        command = "".join(terminal.locator("pre").all_inner_texts())
-        shell = ["bash", "-eo", "pipefail", "-c", command]
-        printed = subprocess.run(shell, env=self.environment, stdout=subprocess.PIPE, text=True, check=True).stdout
         self.page.keyboard.press("Enter")
         self.page.evaluate("() => new Promise(requestAnimationFrame)")
-        expect(self.page.locator("main .plain[aria-disabled=true]")).to_have_count(0)
+        # A step that waits for the broker has no button, and neither has an action that is still running.
+        ways = self.page.locator("main :is(.plain, .choice)[aria-disabled=false]")
+        expect(ways.first).to_be_visible()
+        terminal = self.page.locator(".in-terminal")
+        if self.is_folded and terminal.is_visible():
+            expect(terminal).to_have_text("The command behind the last button")
+            terminal.locator("summary").click()
+            expect(terminal.locator("pre")).to_be_visible()
+            self.is_folded = False
+        command = "".join(terminal.locator("pre").all_inner_texts())
+        assert ("python3" in command) == ("install-python" in "".join(terminal.all_inner_texts()))
+        shell = ["bash", "-eo", "pipefail", "-c", command]
+        printed = subprocess.run(shell, env=self.environment, stdout=subprocess.PIPE, text=True, check=True).stdout
         self.compare()
         if "--reset-offsets" in command:  # it reads nothing, so what was read before still holds
             expect(self.page.get_by_text("last got nothing")).to_have_count(0)
@@ -136,19 +141,64 @@ class Bench:
         assert drawn == clicked
         assert typed == clicked
 
-    def play_round(self, prediction):
+    def play_to_result(self, prediction):
+        """Takes the step that is shown, and all steps up to the next result."""
         step = self.guide.locator(".next-step .strong[aria-disabled=false]")
         choice = self.guide.locator(".question:not(.revealed)").get_by_role("button", name=prediction)
-        while True:
-            expect(step.or_(choice)).to_be_visible()
+        self.take(step)
+        while not button(self.guide, "Repeat the round").is_visible():
+            expect(self.page.locator(".log-row").first).to_be_visible()
             if choice.is_visible():
                 picture(self.page, f"{prediction}-question")
                 choice.click()
                 expect(choice).to_have_count(0)
-            elif step.inner_text() in ("Next round", "Finish"):
-                return step
-            else:
-                self.take(step)
+            self.take(step)
+
+    def write(self, topic, key, value):
+        producer = Producer({"bootstrap.servers": self.clicked.bootstrap})
+        producer.produce(topic, value, key, partition=0)
+        assert producer.flush(60) == 0
+
+
+def click_all(page, *names):
+    for name in names:
+        expect(button(page, name)).to_have_attribute("aria-disabled", "false")
+        button(page, name).click()
+        page.evaluate("() => new Promise(requestAnimationFrame)")
+
+
+def solve_partitions(page):
+    expect(task_state(page)).to_have_text(re.compile(r"Not yet: all of Ann's orders are in partition \d"))
+    click_all(page, "Send", "Add a partition")
+    expect(page.locator(".log-row")).to_have_count(4)
+    expect(task_state(page)).to_contain_text("Not yet")
+    click_all(page, "Send", "Add a partition")
+    expect(page.locator(".log-row")).to_have_count(5)
+    click_all(page, "Send")
+    expect(task_state(page)).to_contain_text("Solved: Ann's orders are in the partitions")
+
+
+def solve_retention(page):
+    page.get_by_label("Key").fill("bob")
+    click_all(page, "Send the tombstone", "Turn compaction on")
+    expect(task_state(page)).to_contain_text("Not yet: the log has an address of Bob at offset 1")
+    page.get_by_label("Key").fill("joe")
+    page.wait_for_timeout(5000)  # segment.ms is measured by the records' timestamps
+    click_all(page, "Send")
+    expect(task_state(page)).to_contain_text("Solved")
+
+
+def solve_delivery(page):
+    click_all(page, "Read one record", "Commit")
+    expect(page.get_by_text("try-shipping committed 1")).to_be_visible()
+    expect(task_state(page)).to_contain_text("Not yet: the group has lost nothing, and can still ship bread, tea, rice")
+    click_all(page, "Crash the consumer")
+    expect(task_state(page)).to_contain_text("Not yet: the group has lost bread, and can still ship tea, rice")
+    click_all(page, *["Read one record", "Ship the order"] * 2)
+    expect(task_state(page)).to_contain_text("Solved: the group has committed past bread")
+
+
+SOLUTIONS = {"partitions": solve_partitions, "retention": solve_retention, "delivery": solve_delivery}
 
 
 def java_tools_in(folder):
@@ -194,19 +244,23 @@ def bench(request, tmp_path, new_page):
 def test_each_round_shows_what_librdkafka_reads(bench, name):
     page, guide = bench.page, bench.guide
     page.goto(f"{bench.address}/experiments/{name}")
-    button(guide, "Start the experiment").click()
-    for prediction, result, words in ROUNDS[name]:
-        onward = bench.play_round(prediction)
-        expect(guide).to_contain_text("Your prediction was correct")
-        expect(guide.get_by_role("status")).to_contain_text(result)
-        expect(guide).not_to_contain_text("another course")
-        expect(page.locator(".log-row li:is(.removed, .tombstone, .aborted, .marker, .open) em")).to_have_text(words)
-        expect(page.locator(".log-row .fold")).to_have_count(0)
-        assert page.evaluate("() => document.documentElement.scrollWidth") <= page.viewport_size["width"]
-        picture(page, f"{prediction}-result")
-        onward.click()
-        expect(guide).not_to_contain_text("In your run")
+    for prediction, results in ROUNDS[name].items():
+        for place, (result, words) in enumerate(results.items()):
+            bench.play_to_result(prediction)
+            expect(guide.get_by_role("status")).to_contain_text(result)
+            expect(guide.get_by_text("Your prediction was correct")).to_have_count(int(place == 0))
+            expect(guide).not_to_contain_text("another course")
+            expect(page.locator("li:is(.removed, .tombstone, .aborted, .marker, .open) em")).to_have_text(words)
+            expect(page.locator(".log-row .fold")).to_have_count(0)
+            assert page.evaluate("() => document.documentElement.scrollWidth") <= page.viewport_size["width"]
+            picture(page, f"{prediction}-result-{place}")
+    bench.take(button(guide, "Finish"))
     page.reload()
+    expect(guide.locator(".takeaways li")).to_have_count(3)
+    expect(task_state(page)).to_contain_text("Not yet")
+    picture(page, f"{name}-ending")
+    SOLUTIONS[name](page)
+    expect(page.locator(".plain.strong")).to_have_count(1)
     for link in ("Read the note", "Open lab"):
         guide.get_by_role("link", name=link).click()
         whole = page.get_by_role("button", name="Whole text")
@@ -228,14 +282,15 @@ def test_free_play_keeps_any_text_as_text(bench):
     page.get_by_label("Value").fill('$(exit)"ё\\n`%s')
     for step in ("Send", "Send an order in a transaction, and crash", "Restart the producer"):
         bench.take(button(page, step))
-    expect(page.locator(".log-row li b")).to_have_text(["it's <b>", "it's <b>", "", "it's <b>", ""])
+    expect(page.locator(".log-row li b")).to_have_text(
+        ["ann", "bob", "joe", "it's <b>", "it's <b>", "", "it's <b>", ""]
+    )
 
 
 def test_a_round_survives_a_reload_and_notices_that_its_topic_is_gone(bench):
     page, guide = bench.page, bench.guide
     page.goto(f"{bench.address}/experiments/retention")
     button(guide, "Start the experiment").click()
-    button(guide, "Send the orders of the last eleven hours").click()
     button(guide, "Skip the question").click()
     page.reload()
     expect(page.locator(".log-row em")).to_have_text([f"{hours} h old" for hours in (11, 10, 9, 6, 4, 1)] + ["new"])
@@ -245,4 +300,76 @@ def test_a_round_survives_a_reload_and_notices_that_its_topic_is_gone(bench):
     admin.delete_topics(["try-orders-1"])["try-orders-1"].result(60)
     expect(guide).to_contain_text("The topic try-orders-1 has been deleted. The round did not plan that")
     button(guide, "Repeat the round").click()
-    expect(button(guide, "Send the orders of the last eleven hours")).to_be_visible()
+    expect(button(guide, "Keep five hours")).to_be_visible()
+
+
+def test_any_change_from_outside_interrupts_the_round(bench):
+    def configure(topic):
+        entry = ConfigEntry("retention.bytes", "100000", incremental_operation=AlterConfigOpType.SET)
+        return admin.incremental_alter_configs([ConfigResource("topic", topic, incremental_configs=[entry])])
+
+    def commit(topic):
+        coordinator_of(bench.clicked, "try-shipping").close()
+        with contextlib.closing(Consumer(settings | {"group.id": "try-shipping"})) as consumer:
+            consumer.commit(offsets=[TopicPartition(topic, 0, 2)], asynchronous=False)
+
+    settings = {"bootstrap.servers": bench.clicked.bootstrap}
+    page, guide, admin = bench.page, bench.guide, AdminClient(settings)
+    changes = {
+        "written to try-orders": lambda topic: bench.write(topic, "zoe", "figs"),
+        "written to try-shipments": lambda topic: bench.write(topic.replace("orders", "shipments"), "ann", "bread"),
+        "added partitions": lambda topic: admin.create_partitions([NewPartitions(topic, 2)]),
+        "set retention.bytes=100000": configure,
+        "deleted records": lambda topic: admin.delete_records([TopicPartition(topic, 0, 1)]),
+        "committed an offset for try-shipping": commit,
+    }
+    page.goto(f"{bench.address}/experiments/delivery")
+    click_all(page, "Start the experiment")
+    for number, (words, change) in enumerate(changes.items(), 1):
+        click_all(page, "Read the first order")
+        expect(button(guide, "Skip the question")).to_be_visible()
+        for future in (change(f"try-orders-{number}") or {}).values():
+            future.result(60)
+        expect(guide).to_contain_text(f"Something else has {words}")
+        expect(guide.locator(".choice")).to_have_count(0)
+        click_all(page, "Repeat the round")
+
+
+def test_an_answer_keeps_the_picture_of_its_moment(bench):
+    page, guide = bench.page, bench.guide
+    page.goto(f"{bench.address}/experiments/retention")
+    click_all(page, "Start the experiment", "The three in the first segment.", "Keep five hours", "Next round")
+    click_all(page, "Only Bern, the latest one.", "Turn compaction on")
+    expect(guide).to_contain_text("Your prediction was not correct")
+    bench.write("try-orders-2", "zoe", "Paris")
+    page.reload()
+    expect(page.locator(".log-row li:not(.removed) span")).to_have_text(["Kyiv", "Lima", "Pune", "Riga", "Bern"])
+    click_all(page, "See what follows")
+    expect(guide).to_contain_text("Something else has written to try-orders-2")
+    expect(page.locator(".log-row")).to_contain_text("Paris")
+
+
+def test_without_lab_a_command_runs_in_the_container_or_is_not_shown(bench):
+    def as_container(route):
+        cluster = route.fetch().json()
+        route.fulfill(json=cluster | {"brokers": [each | {"host": "kafka1"} for each in cluster["brokers"]]})
+
+    page, address = bench.page, bench.typed.bootstrap
+    page.route("**/api/console", lambda route: route.fulfill(json=route.fetch().json() | {"labs": False}))
+    page.route("**/api/cluster?*", as_container)
+    page.goto(f"{bench.address}/experiments/delivery")
+    click_all(page, "Create a topic for your own ideas")
+    page.get_by_text("The command behind the last button").click()
+    command = page.locator(".in-terminal pre").inner_text()
+    # As docker exec does, this function passes its input on only with -i.
+    docker = """docker() { shift; if [ $1 = -i ]; then shift; else exec </dev/null; fi; [ $1 = kafka1 ]; shift
+        "${1#/opt/kafka/bin/}" $2 "${3/#kafka1:$PORT/$TYPED}" "${@:4}"; }"""
+    variables = {"BOOTSTRAP": "", "TYPED": address, "PORT": bench.clicked.bootstrap.split(":")[1]}
+    subprocess.run(
+        ["bash", "-eo", "pipefail", "-c", f"{docker}\n{command}"], env=bench.environment | variables, check=True
+    )
+    bench.compare()
+    click_all(page, "Send an order in a transaction, and crash")
+    expect(page.locator(".log-row li.open")).to_be_visible()
+    expect(page.locator(".in-terminal")).to_have_count(0)
+    page.unroute_all(behavior="ignoreErrors")

@@ -105,7 +105,7 @@ def test_a_round_stops_when_a_second_node_dies(tmp_path, page):
         page.goto(f"{console.address}/quorum")
         guide = page.get_by_role("region", name="Experiment")
         button(guide, "Start the experiment").click()
-        button(guide, "Skip the question").click()
+        button(guide, "Skip the question").click(**SLOW)
         cut_off = button(guide, r"Cut off node \d")
         expect(cut_off).to_be_visible(**SLOW)
         cut = int(cut_off.inner_text()[-1])

@@ -6,7 +6,7 @@ import re
 import urllib.request
 
 import pytest
-from experiment_page import SLOW, button
+from experiment_page import SLOW, button, picture, task_state
 from playwright.sync_api import expect
 from real_console import lab_command, three_nodes
 
@@ -19,17 +19,17 @@ ROUNDS = [
         [r"Cut off node \d", "Create a topic", r"Kill node \d", r"Reconnect node \d"],
         # The same node wins, whichever request for a pre-vote arrives first.
         r"won epoch \d+ with the votes of nodes \d, \d\. (It refused node \d, whose log|Node \d) lacked invoices",
-        r"refuses node \d a pre-vote in epoch \d+\. Node \d's log is behind|becomes the leader of epoch",
+        "becomes the leader of epoch",
     ),
     (
         "the record is removed again",
-        ["Restore all nodes", r"Cut off node \d, and create a topic", r"Reconnect node \d", "List the topics"],
+        [r"Cut off node \d, and create a topic", r"Reconnect node \d", "List the topics"],
         r"refunds does not exist\. Node \d appended the record, returned NOT_CONTROLLER, and later removed",
         r"Node \d removes \"create refunds\" from its log.*create refunds ✕ never committed",
     ),
     (
         "but cannot create another",
-        [r"Create a topic on node \d", r"Kill node \d", r"Kill node \d", "Produce a record.*", "Restore all nodes"],
+        [r"Create a topic on node \d", r"Kill node \d", r"Kill node \d", "Produce a record.*"],
         r"stored a record in receipts\S* at offset 0\. Creating returns failed with NOT_CONTROLLER",
         r"Node \d resigns as the leader\. No majority has fetched",
     ),
@@ -100,7 +100,8 @@ def take_round(page, number):
     print(outcome)
     assert re.search(result, outcome)
     expect(quorum).to_contain_text(re.compile(explanation))
-    expect(quorum.get_by_role("region", name="Status")).to_contain_text("HighWatermark:")
+    if number < 3:  # the last answer has no majority
+        expect(quorum.get_by_role("region", name="Status")).to_contain_text("HighWatermark:")
     expect(quorum).to_be_in_viewport(ratio=1)
 
 
@@ -122,6 +123,30 @@ def step_through_the_election(page, number):
     assert re.search(election, " ".join(told))
 
 
+def solve_the_task(page):
+    """The other follower falls behind, so it cannot win when the leader dies."""
+    task = page.get_by_role("region", name="Your turn")
+    expect(task_state(page)).to_contain_text(re.compile(r"Not yet: node \d leads"))
+    picture(page, "quorum-ending")
+    wanted, leader = re.findall(r"node (\d) (?:the leader|leads)", task.inner_text())
+    [other] = {"1", "2", "3"} - {wanted, leader}
+
+    def press(node, name):
+        task.get_by_role("group", name=f"Node {node}").get_by_role("button", name=name).click(**SLOW)
+
+    def high_watermark():
+        return page.request.get(page.url.replace("/quorum", "/api/quorum")).json()["now"]["high_watermark"]
+
+    press(other, "Kill")
+    expect(task.get_by_role("button", name="Restart")).to_be_visible(**SLOW)
+    missed = high_watermark() + 2
+    wait_until(lambda: high_watermark() > missed, "the dead node has missed a record", interval=0.2)
+    press(leader, "Kill")
+    expect(task_state(page)).to_contain_text("Not yet: the quorum has no leader", **SLOW)
+    press(other, "Restart")
+    expect(task_state(page)).to_contain_text(f"Solved: node {wanted} leads", **SLOW)
+
+
 @pytest.mark.timeout(1200)
 @pytest.mark.parametrize("times", [1, pytest.param(10, marks=pytest.mark.long)])
 def test_each_round_gives_its_result(tmp_path, new_page, times):
@@ -130,12 +155,24 @@ def test_each_round_gives_its_result(tmp_path, new_page, times):
     with three_nodes(tmp_path) as console:
         page.goto(f"{console.address}/quorum")
         for _ in range(times):
-            button(page, "Start (the experiment|over)").click()
-            for number in (1, 2, 3):
+            expect(page.get_by_role("figure")).to_contain_text("Three controllers with their metadata logs")
+            picture(page, "quorum-terms")
+            page.set_viewport_size({"width": 1366, "height": 768})
+            button(page, "Start the experiment").click()
+            for number, ways in [(1, ["Next round", "Restore all nodes"]), (2, ["Next round"]), (3, ["Finish"])]:
                 take_round(page, number)
+                if number == 3:
+                    page.reload()
+                    expect(page.locator(".member .role").filter(has_text="dead")).to_have_count(2)
+                    for name in ("See what follows", "Restore all nodes"):
+                        button(page, name).click(**SLOW)
+                    expect(page.get_by_text("when the majority was back")).to_be_visible(**SLOW)
                 compare_picture_with_files(tmp_path, console.address)
                 step_through_the_election(page, number)
-                button(page, "(Next round|Finish)").click()
+                for name in ways:
+                    button(page, name).click(**SLOW)
+            solve_the_task(page)
+            button(page, "Start over").click()
 
 
 @pytest.mark.timeout(900)
@@ -163,13 +200,15 @@ def test_two_rounds_work_on_nodes_that_the_console_cannot_control(tmp_path, new_
         expect(guide).to_contain_text(re.compile(ROUNDS[0][2]), **SLOW)
 
         button(guide, "Next round").click()
-        button(guide, "Skip the question").click()
         expect(guide).to_contain_text(f"Node {leader} does not respond. The round needs all nodes")
         lab_command(tmp_path, "cluster", "restart", leader)
+        button(guide, "Skip the question").click(**SLOW)
         button(guide, r"Create a topic on node \d").click(**SLOW)
         killed = [obey("Kill", "kill"), obey("Kill", "kill")]
         button(guide, "Produce a record.*").click(**SLOW)
+        expect(guide).to_contain_text(re.compile(f"In your run.*{ROUNDS[2][2]}"), **SLOW)
+        button(guide, "See what follows").click()
         expect(guide).to_contain_text("Restore all nodes in a terminal", **SLOW)
         for node in killed:
             lab_command(tmp_path, "cluster", "restart", node)
-        expect(guide).to_contain_text(re.compile(f"In your run.*{ROUNDS[2][2]}"), **SLOW)
+        expect(guide).to_contain_text("when the majority was back", **SLOW)

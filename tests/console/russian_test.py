@@ -1,9 +1,10 @@
 """A Russian reader finds no English label. This finds the texts that bypass the catalog."""
 
+import itertools
 import re
 
 import pytest
-from experiment_page import SLOW, button, picture
+from experiment_page import SLOW, button, picture, walk_to_end
 from playwright.sync_api import expect
 from real_console import lab_command, three_nodes
 from recordings import Recording
@@ -58,13 +59,16 @@ def test_the_pages_have_no_english_label(tmp_path, new_page):
         button(page, "Отправить").click()
         expect(page.get_by_role("listitem").filter(has_text="смещение 0")).to_be_visible()
         assert_russian(page, "start")
-        page.get_by_role("link", name="Выбрать эксперимент").click()
+        page.get_by_role("link", name="Курс", exact=True).click()
+        expect(page.get_by_role("heading", name="Запись и чтение")).to_be_visible()
+        assert_russian(page, "course")
+        page.get_by_role("link", name="Все эксперименты").click()
         expect(page.get_by_role("link", name="Отказ лидера")).to_be_visible()
         assert_russian(page, "experiments")
 
         page.get_by_role("link", name="Как группа делит работу").click()
-        for name in ("Начать эксперимент", "Пропустить вопрос", "Запустить три консьюмера"):
-            button(page, name).click()
+        for name in ("Начать эксперимент", "Пропустить вопрос"):
+            button(page, name).click(**SLOW)
         expect(button(page, "Добавить консьюмер D")).to_be_visible(**SLOW)
         assert_russian(page, "groups")
         Requests(console.address).json("POST", "/api/experiment/kill", {"consumer": "B"})
@@ -78,6 +82,9 @@ def test_the_pages_have_no_english_label(tmp_path, new_page):
         Requests(console.address).json("POST", "/api/experiment/finish", {})
 
         page.goto(f"{console.address}/cluster?experiment")
+        expect(page.get_by_role("figure")).to_contain_text("фолловер")
+        assert_russian(page, "leader-terms")
+        page.goto(f"{console.address}/cluster")
         button(page, "Запустить покупателей").click()
         button(page, "Остановить покупателей").click()
         expect(page.get_by_role("region", name="Покупатели")).to_contain_text("прочитал каждый", **SLOW)
@@ -93,23 +100,13 @@ def test_the_pages_have_no_english_label(tmp_path, new_page):
 @pytest.mark.timeout(600)
 def test_the_experiments_on_a_log_have_no_english_label(tmp_path, new_page):
     page = new_page(locale="en-US", viewport={"width": 800, "height": 800})
-    step = page.locator(".next-step .strong[aria-disabled=false]")
-    skip = button(page, "Пропустить вопрос")
+    screens = itertools.count()
     with three_nodes(tmp_path) as console:
         page.goto(f"{console.address}/experiments")
         page.get_by_label("Language of the texts").select_option("ru")
         for name in ("partitions", "retention", "delivery"):
             page.goto(f"{console.address}/experiments/{name}")
-            title, clicks = "", 0
-            while title != "Завершить":
-                control = step.or_(skip)
-                expect(control).to_be_visible(**SLOW)
-                assert_russian(page, f"{name}-{(clicks := clicks + 1)}")
-                title = control.inner_text()
-                assert title != "Повторить раунд"
-                control.click()
-                page.evaluate("() => new Promise(requestAnimationFrame)")
-            button(page, "Создать топик для своих идей").click()
-            button(page, "Отправить").first.click()
-            expect(page.locator(".log-row li")).to_have_count(1)
-            assert_russian(page, f"{name}-free")
+            walk_to_end(page, lambda: assert_russian(page, f"log-{next(screens)}"))
+            page.locator(".in-terminal summary").click()
+            expect(page.locator(".in-terminal pre")).to_be_visible()
+            assert_russian(page, f"{name}-task")

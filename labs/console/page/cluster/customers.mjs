@@ -130,9 +130,9 @@ export class Customers {
   /**
    * @param {ClusterNode[]} nodes
    * @param {import('./orders.mjs').Orders | false} orders
+   * @param {{ tally?: Tally | null, isQuiet?: boolean }} options a quiet form has no blue button
    */
-  view(nodes, orders) {
-    const { tally } = this;
+  view(nodes, orders, { tally = this.tally, isQuiet = false } = {}) {
     if (this.app.console.read_only && !tally) return undefined;
     const leader = nodes.find(({ id, is }) => tally?.state === 'ordering' && id === tally.leader && is === 'up');
     return h(
@@ -141,7 +141,7 @@ export class Customers {
       h(
         'div',
         null,
-        !this.app.console.read_only && this.form(nodes),
+        !this.app.console.read_only && this.form(nodes, isQuiet),
         tally
           ? this.counts(tally)
           : h(
@@ -176,13 +176,13 @@ export class Customers {
   }
 
   // Without controls, and without the lesson that the learner has been asked to predict.
-  /** @type {(nodes: ClusterNode[], tally: Tally, rejected?: number) => unknown} */
-  guidedView(nodes, tally, rejected = 0) {
+  /** @type {(nodes: ClusterNode[], tally: Tally, flows: Flow[], rejected?: number) => unknown} */
+  guidedView(nodes, tally, flows, rejected = 0) {
     const leader = nodes.find(({ id, is }) => id === tally.leader && is === 'up');
     return h(
       'section',
       { class: 'customers', 'aria-label': t('Customers') },
-      flowsView(this.flows, nodes, leader?.id ?? -1),
+      flowsView(flows, nodes, leader?.id ?? -1),
       h(
         'div',
         null,
@@ -207,8 +207,8 @@ export class Customers {
     );
   }
 
-  /** @param {ClusterNode[]} nodes */
-  form(nodes) {
+  /** @type {(nodes: ClusterNode[], isQuiet: boolean) => unknown} */
+  form(nodes, isQuiet) {
     const { wanted } = this;
     const isOrdering = this.tally?.state === 'ordering';
     const replicas = wanted.replicas || Math.min(nodes.filter(({ is }) => is === 'up').length, 3);
@@ -251,7 +251,7 @@ export class Customers {
       h(
         'button',
         {
-          class: `plain ${isOrdering ? '' : 'strong'}`,
+          class: `plain ${isOrdering || isQuiet ? '' : 'strong'}`,
           disabled: this.isStarting,
           onclick: () => this.app.try(async () => (isOrdering ? this.stop() : this.start(replicas))),
         },

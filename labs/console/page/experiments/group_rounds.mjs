@@ -1,9 +1,9 @@
 // The rounds of the consumer group experiment. Each round starts with the same topic and consumers, and
 // each step changes one thing. A step sends a command, and then waits until it can observe the effect.
 import { plural, t } from '../labels.mjs';
-import { groupOf, lengthOf } from '../model/group_experiment.mjs';
+import { clientIdOf, groupOf, lengthOf } from '../model/group_experiment.mjs';
 import { number } from '../model/text.mjs';
-import { correct, wrong } from './guide.mjs';
+import { correct, notYet, outcome, solved, wrong } from './script.mjs';
 
 /**
  * @typedef {import('../model/group_experiment.mjs').Group} Group
@@ -14,13 +14,14 @@ import { correct, wrong } from './guide.mjs';
  * @property {string} during
  * @property {(group: Group, before: Snapshot) => unknown} observe returns false until the effect is visible
  * @typedef {ReturnType<typeof snapshotOf>} Snapshot
- * @typedef {{ title: string, question: string, choices: import('./guide.mjs').Choice[], steps: GroupStep[],
- *             result: (seen: any[]) => string }} Plan
+ * @typedef {{ title: string, intro: string, question: string, choices: import('./script.mjs').Choice[], steps: GroupStep[],
+ *             result: (seen: any[]) => import('./script.mjs').Outcome }} Plan
  * @typedef {import('../model/group_experiment.mjs').Run} Run
  * @typedef {{ run: Run, execute: (command: string, body: object) => Promise<Run>, stage: number,
  *             started_ms: number, seen?: unknown[], before: Snapshot }} Scene
  */
 
+const first_consumers = 3;
 const orders_to_watch = 150;
 const visible_backlog = 50;
 
@@ -33,9 +34,9 @@ const snapshotOf = ({ partitions, repeated }) => ({
 
 /** @type {() => GroupStep} */
 const start = () => ({
-  words: () => t('Customers send 30 orders a second to three partitions. One consumer can process 20 orders a second.'),
+  words: () => t('The round gets a new topic.'),
   button: t('Start three consumers'),
-  command: ['start', { partitions: 3, consumers: 3, keys: 'many' }],
+  command: ['start', { partitions: 3, consumers: first_consumers, keys: 'many' }],
   during: t('The consumers join the group, start processing, and commit their offsets …'),
   observe: (group) => group.isSettled && group.partitions.every(({ committed }) => committed) && snapshotOf(group),
 });
@@ -77,6 +78,9 @@ const effectOf = ({ seconds, repeated }) =>
 const plans = () => [
   {
     title: t('A fourth consumer'),
+    intro: t(
+      'Customers send 30 orders a second to three partitions, and one consumer can process 20. The consumers of a group are its members. The member that reads a partition is its owner.',
+    ),
     question: t(
       'Three consumers in one group read a topic with three partitions. What happens when a fourth consumer joins the group?',
     ),
@@ -98,14 +102,20 @@ const plans = () => [
     ],
     steps: [start(), addConsumer(() => t('Each consumer owns one partition.'))],
     result: ([, { owned, processed }]) =>
-      t(
-        'consumer D got {}, and processed {}.',
-        plural('{} partition', '{} partitions', owned),
-        plural('{} order', '{} orders', processed),
+      outcome(
+        owned === 0,
+        t(
+          'consumer D got {}, and processed {}.',
+          plural('{} partition', '{} partitions', owned),
+          plural('{} order', '{} orders', processed),
+        ),
       ),
   },
   {
     title: t('A clean stop and a kill'),
+    intro: t(
+      'A consumer sends the broker a heartbeat, a short request that shows that it is alive. Here, it does so every second. A kill ends a process at once, like a crash.',
+    ),
     question: t(
       'The consumers commit the offsets of processed orders every 5 s. You stop one consumer cleanly, and later kill another one. What is different after the kill?',
     ),
@@ -145,10 +155,15 @@ const plans = () => [
         observe: takeoverFrom('B'),
       },
     ],
-    result: ([, stop, , kill]) => t('the stop {}. The kill {}.', effectOf(stop), effectOf(kill)),
+    result: ([, stop, , kill]) =>
+      outcome(
+        kill.repeated > 0 && Number(kill.seconds) > Number(stop.seconds),
+        t('the stop {}. The kill {}.', effectOf(stop), effectOf(kill)),
+      ),
   },
   {
     title: t('A hot key'),
+    intro: t('A hot key is a key that has a large share of all records.'),
     question: t(
       'Three consumers can process 20 orders a second each, and 30 arrive. The key is the customer. What happens when one customer places 90% of the orders?',
     ),
@@ -180,18 +195,22 @@ const plans = () => [
       addConsumer(() => t('One partition is falling behind. Try to help it with another consumer.')),
     ],
     result: ([even, hot, helped]) =>
-      t(
-        'the busiest partition had {} with many keys, {} with the hot key, and {} after consumer D joined.',
-        plural('{} unprocessed order', '{} unprocessed orders', even.backlog),
-        number(hot.backlog),
-        number(helped.backlog),
+      outcome(
+        helped.backlog > hot.backlog,
+        t(
+          'the busiest partition had {} with many keys, {} with the hot key, and {} after consumer D joined.',
+          plural('{} unprocessed order', '{} unprocessed orders', even.backlog),
+          number(hot.backlog),
+          number(helped.backlog),
+        ),
       ),
   },
 ];
 
-/** @type {(step: GroupStep) => import('./guide.mjs').Stage<Scene>[]} */
-const stagesOf = ({ words, button, command, during, observe }) => [
+/** @type {(step: GroupStep, index: number) => import('./script.mjs').Stage<Scene>[]} */
+const stagesOf = ({ words, button, command, during, observe }, index) => [
   {
+    isAutomatic: index === 0,
     words: ({ seen = [] }) => words(seen),
     button: () => button,
     act: async ({ execute }) => {
@@ -208,26 +227,62 @@ const stagesOf = ({ words, button, command, during, observe }) => [
   },
 ];
 
-// Another tab, or a script, can stop the run or one of its consumers.
+// Another tab, or a script, can change the run and its consumers.
 /** @type {(plan: Plan, scene: Scene) => string | false} */
 function interruptionOf({ steps }, { stage, run, started_ms: started }) {
   if (stage === 0) return false;
   if (run?.started_ms !== started || run.state !== 'running') return t("This round's consumers have stopped.");
-  const planned = steps.slice(0, Math.ceil(stage / 2)).map(({ command: [, body] }) => body.consumer);
+  const commands = steps.slice(0, Math.ceil(stage / 2)).map(({ command }) => command);
+  const planned = commands.map(([, body]) => body.consumer);
   const gone = run.consumers.find(({ name, state }) => state !== 'running' && !planned.includes(name));
-  return gone !== undefined && t('Consumer {} has stopped.', gone.name);
+  if (gone) return t('Consumer {} has stopped.', gone.name);
+  const ids = run.consumers.map(clientIdOf);
+  const hasStranger = run.groups.some(({ members = [] }) => members.some(({ client_id: id }) => !ids.includes(id)));
+  if (hasStranger || ids.length > first_consumers + commands.filter(([name]) => name === 'add').length) {
+    return t('Something else has added a consumer.');
+  }
+  const keys = commands.findLast(([, body]) => body.keys)?.[1].keys;
+  const isChanged = run.paused || run.keys !== keys || run.consumers.some(({ slow }) => slow);
+  return isChanged && t('Something else has changed the orders or the speed of a consumer.');
 }
 
-/** @type {() => import('./guide.mjs').Script<Scene>} */
+/** @type {(scene: Scene) => import('./script.mjs').TaskState} */
+function fourBusy({ run }) {
+  if (run?.state !== 'running') return notYet(t('no consumers are running.'));
+  const { consumers, isSettled } = groupOf(run, 'packing');
+  if (!isSettled) return notYet(t('the group is rebalancing.'));
+  const running = consumers.filter(({ state }) => state === 'running');
+  const busy = running.filter(({ owned, processed }) => owned.length > 0 && processed.length > 0);
+  const facts = t(
+    'the topic has {}. Consumers that own a partition and have processed orders: {} of {}.',
+    plural('{} partition', '{} partitions', run.ends.length),
+    busy.length,
+    running.length,
+  );
+  return busy.length >= 4 ? solved(facts) : notYet(facts);
+}
+
+/** @type {() => import('./script.mjs').Script<Scene>} */
 export const script = () => ({
   id: 'group-experiment',
   title: t('Experiment: how does a group share the work?'),
   intro: t('In three rounds, you add, stop and kill real consumers. You predict each result first.'),
-  conclusion: t('Now try your own ideas below. For example, slow down a consumer, or add a second group.'),
   rounds: plans().map((plan) => ({
     ...plan,
-    stages: plan.steps.flatMap(stagesOf),
-    result: ({ seen = [] }) => plan.result(seen),
+    setup: 2,
+    stages: [...plan.steps.flatMap(stagesOf), { result: ({ seen = [] }) => plan.result(seen) }],
     interruption: (scene) => interruptionOf(plan, scene),
   })),
+  rules: [
+    t('In a group, each partition has one owner. A member without a partition is idle.'),
+    t(
+      "A killed consumer's partitions wait for its session timeout. The next owner repeats the work since the last commit.",
+    ),
+    t('All records of a hot key go to one partition, so more consumers do not help.'),
+  ],
+  task: {
+    title: () => t('keep four consumers of one group busy'),
+    text: t('You can stop this run, and start one with other settings.'),
+    check: fourBusy,
+  },
 });

@@ -1,14 +1,10 @@
-// Guide: leads through the rounds of an experiment. Each round asks for a prediction, runs its stages,
-// and then explains the result. The progress survives a reload of the tab.
+// Guide: leads through the rounds of an experiment (script.mjs). Each round asks for a prediction, runs its
+// stages, and explains the result. The progress survives a reload of the tab. guide_view.mjs draws it.
 //
-// An experiment is a Script: its layout, its texts, and what each stage does. All checks of the cluster are
-// here and in requirements.mjs. A round begins with all nodes running, and expects a node to be down only
-// after a stage has said so. Any other change, from whatever source, interrupts the round.
-import { t, withCode } from '../labels.mjs';
-import { copyable } from '../parts/copyable.mjs';
-import { question } from '../parts/question.mjs';
-import { h } from '../view.mjs';
-import { experiments, markDone } from './catalog.mjs';
+// All checks of the cluster are here and in requirements.mjs. A round begins with all nodes running, and expects
+// a node to be down only after a stage has said so. Any other change, from whatever source, interrupts the round.
+import { markDone } from '../course/path.mjs';
+import { t } from '../labels.mjs';
 import {
   conditionsAfter,
   differenceFrom,
@@ -20,107 +16,83 @@ import {
 } from './requirements.mjs';
 
 /**
+ * @typedef {import('./script.mjs').Notes} Notes
+ * @typedef {import('./script.mjs').Stage<any>} Stage
  * @typedef {{ words: string, button?: string, act?: () => unknown, command?: string, isInstant?: boolean }} Step
  *   without `act`, the learner waits, or types the command; an instant `act` changes only the progress
- * @typedef {{ text: string, why: string, correct: boolean }} Choice
- * @typedef {Record<string, any>} Notes what the stages of this round have noted
+ * @typedef {import('./script.mjs').Outcome & { moment: any }} Finding a result, with the picture that it is about
  * @typedef {object} Progress
  * @property {boolean} isRunning
+ * @property {boolean} isFinished
  * @property {number} round
  * @property {number | null} [prediction] null if the learner skipped the question
- * @property {string[]} results
- * @property {Notes} notes the guide's own are `stage`, `expected`, `order` and `interruption`
- */
-
-/**
- * A stage has one of `act`, `order` and `until`. A scene is the notes, with what the page observes now.
- * @template Scene
- * @typedef {object} Stage
- * @property {(scene: Scene) => string | false} [awaits] what has to happen first, until it has
- * @property {(scene: Scene) => string} words
- * @property {(scene: Scene) => string} [button] of `act`
- * @property {(scene: Scene) => Promise<Notes | void>} [act]
- * @property {string} [during] the words while `act` runs
- * @property {(scene: Scene) => string} [terminal] the command that does the same as `act`
- * @property {(scene: Scene) => import('./requirements.mjs').Order | false} [order] ends when the node's state has changed
- * @property {(scene: Scene) => Notes | false} [until] ends when it returns notes
- */
-
-/**
- * @template Scene
- * @typedef {object} Round
- * @property {string} title
- * @property {string} question
- * @property {Choice[]} choices
- * @property {Stage<Scene>[]} stages
- * @property {number} [setup] so many of the stages come before the question
- * @property {(scene: Scene) => string} result
- * @property {(scene: Scene) => Notes | false} [watch] notes what no single stage sees
- * @property {(scene: Scene) => string | false} [interruption] why the round cannot go on, apart from the nodes
- */
-
-/**
- * @template Scene
- * @typedef {object} Script
- * @property {string} id
- * @property {string} [layout] without one, any cluster will do
- * @property {string} title
- * @property {string} intro
- * @property {string} conclusion
- * @property {Stage<Scene>} [opening] an `until` that each round passes first
- * @property {Round<Scene>[]} rounds
+ * @property {Notes} notes the guide's own are `stage`, `expected`, `order`, `interruption`, `finding` and `hasActed`
  */
 
 /**
  * @typedef {object} Host the page of the experiment
- * @property {() => Script<any>} script in the reader's language
+ * @property {() => import('./script.mjs').Script<any>} script in the reader's language
  * @property {import('../cluster/cluster_state.mjs').ClusterState} state
  * @property {() => object} observe its part of the scene
- * @property {() => boolean} [isBlind] its newest request for that has failed
+ * @property {(scene: any) => unknown} capture what it needs to draw this moment again, as plain data
+ * @property {() => boolean} [isBlind] its newest request for the scene has failed
  * @property {() => void} [onAct] before an action
  * @property {() => unknown} [refresh] after an action, before the guide looks again
- * @property {(round: any, scene: any) => void} [onResult]
+ * @property {() => unknown} [onFinish] prepares the task
  * @property {() => unknown} onLeave stops what the current round has started
  */
 
 /** @type {Progress} */
-const untouched = { isRunning: false, round: 0, prediction: undefined, results: [], notes: {} };
-
-/** @type {(text: string, why: string) => Choice} */
-export const correct = (text, why) => ({ text, why, correct: true });
-/** @type {(text: string, why: string) => Choice} */
-export const wrong = (text, why) => ({ text, why, correct: false });
-export const unexpected = () => t('The round took another course than planned.');
+const untouched = { isRunning: false, isFinished: false, round: 0, prediction: undefined, notes: {} };
 
 export class Guide {
   /** @type {Step | undefined} what is shown while an action runs */
   taken;
+  hasActionFailed = false;
 
   /** @param {Host} host */
   constructor(host) {
     this.app = host.state.app;
     this.host = host;
+    this.storageKey = `${this.script.id}-progress`;
     /** @type {Progress} */
-    this.progress = { ...untouched, ...JSON.parse(sessionStorage.getItem(this.script.id) ?? '{}') };
+    this.progress = { ...untouched, ...JSON.parse(sessionStorage.getItem(this.storageKey) ?? '{}') };
   }
 
   get script() {
     return this.host.script();
   }
 
+  get round() {
+    return this.script.rounds[this.progress.round];
+  }
+
   /** @returns {Step | undefined} */
   get obstacle() {
-    return layoutStep(this.host.state, this.script.layout, () => this.begin());
+    return layoutStep(this.host.state, this.script.layout, () => this.reset());
   }
 
   get isRunning() {
-    const { isRunning, round } = this.progress;
-    return isRunning && round < this.script.rounds.length && !this.obstacle;
+    return this.progress.isRunning && Boolean(this.round) && !this.obstacle;
+  }
+
+  get scene() {
+    return { ...this.progress.notes, ...this.host.observe() };
+  }
+
+  /** @returns {Finding | undefined} the result that is on the screen */
+  get finding() {
+    return this.isRunning ? this.progress.notes.finding : undefined;
+  }
+
+  // Whether the current stage is the result that answers the round's question.
+  get isAtAnswer() {
+    return this.progress.notes.stage === this.round.stages.findIndex(({ result }) => result);
   }
 
   /** @param {Partial<Progress>} changes */
   save(changes) {
-    sessionStorage.setItem(this.script.id, JSON.stringify(Object.assign(this.progress, changes)));
+    sessionStorage.setItem(this.storageKey, JSON.stringify(Object.assign(this.progress, changes)));
     this.app.redraw();
   }
 
@@ -129,61 +101,36 @@ export class Guide {
     this.save({ notes: { ...this.progress.notes, ...notes } });
   }
 
+  reset() {
+    this.save(untouched);
+  }
+
   begin() {
     this.save({ ...untouched, isRunning: true });
   }
 
-  get scene() {
-    return { ...this.progress.notes, ...this.host.observe() };
+  repeat() {
+    this.host.onAct?.();
+    this.save({ notes: {} });
   }
 
-  /** @returns {Stage<any> | undefined} the one whose step is on the screen */
-  get stage() {
-    const { round, prediction, notes } = this.progress;
-    const isShown = this.isRunning && !notes.interruption && (prediction !== undefined || this.isSettingUp);
-    return isShown ? this.script.rounds[round].stages[notes.stage] : undefined;
-  }
-
-  get isSettingUp() {
-    const { round, notes } = this.progress;
-    return (notes.stage ?? 0) < (this.script.rounds[round].setup ?? 0);
+  leave() {
+    this.reset();
+    this.host.onLeave();
   }
 
   /** @param {Notes | void} notes */
   advance(notes) {
-    this.note({ ...notes, stage: (this.progress.notes.stage ?? -1) + 1, order: undefined });
+    this.note({ ...notes, stage: (this.progress.notes.stage ?? -1) + 1, order: undefined, finding: undefined });
   }
 
-  /** @returns {Step} */
-  openingStep() {
-    const { state } = this.host;
-    const { layout, opening } = this.script;
-    const preparation = silenceStep(state, layout) ?? (layout ? preparationStep(state) : undefined);
-    if (preparation) return preparation;
-    const notes = opening?.until?.(this.scene);
-    if (opening && !notes) return { words: opening.words(this.scene) };
-    this.advance(notes || {});
-    return this.nextStep();
-  }
-
-  /** @type {(interruption: string) => Step} */
-  interruptedStep(interruption) {
-    const again = () => this.save({ notes: {} });
-    if (this.progress.notes.stage === 0) {
-      again(); // nothing has been done yet
-      return { words: interruption };
-    }
-    if (!this.progress.notes.interruption) this.note({ interruption });
-    const words = `${interruption} ${t('The round did not plan that, so its result would not answer the question.')}`;
-    return { words, button: t('Repeat the round'), act: again, isInstant: true };
-  }
-
-  /** @returns {Step} */
+  /** @returns {Step | undefined} nothing while the question waits for a prediction */
   nextStep() {
     const { state } = this.host;
-    const { layout, rounds } = this.script;
-    const round = rounds[this.progress.round];
-    const { stage: index, expected = {}, order: noted, interruption } = this.progress.notes;
+    const { layout } = this.script;
+    const { round } = this;
+    const { stage: index, expected = {}, order: noted, interruption, finding } = this.progress.notes;
+    if (finding) return this.stepAfter(finding);
     if (this.host.isBlind?.()) return silenceStep(state, layout) ?? { words: t('Loading the experiment …') };
     if (index === undefined) return this.openingStep();
     if (interruption) return this.interruptedStep(interruption);
@@ -191,38 +138,95 @@ export class Guide {
     if (watched) this.note(watched);
     const { scene } = this;
     const stage = round.stages[index];
-    if (!stage) {
-      const result = round.result(scene);
-      this.host.onResult?.(round, scene);
-      this.save({ results: [...this.progress.results, result] });
-      if (this.progress.results.length === rounds.length) markDone(this.script.id);
-      return { words: result };
-    }
+    const isAsking = this.progress.prediction === undefined && index >= (round.setup ?? 0);
     // The order is noted at once: after a kill, another node is the leader.
-    const order = noted ?? (stage.order?.(scene) || undefined);
+    const order = isAsking ? undefined : (noted ?? (stage.order?.(scene) || undefined));
     if (order && !noted) this.note({ order });
     const difference = (layout && differenceFrom(state, expected, order)) || round.interruption?.(scene);
     if (difference) return this.interruptedStep(difference);
+    if (isAsking) return undefined;
+    if (stage.result) return this.conclude(stage.result(scene));
     const notes = order && isDone(state, order) ? { expected: conditionsAfter(order, expected) } : stage.until?.(scene);
     if (!notes) return silenceStep(state, layout) ?? this.stepOf(stage, scene, order);
-    this.advance(notes);
+    this.advance(order ? { ...notes, hasActed: true } : notes);
     return this.nextStep();
   }
 
-  /** @type {(stage: Stage<any>, scene: object, order?: import('./requirements.mjs').Order) => Step} */
-  stepOf({ awaits, words, button, act, during }, scene, order) {
+  /** @returns {Step | undefined} */
+  openingStep() {
+    const { state } = this.host;
+    const { layout, opening } = this.script;
+    const preparation = silenceStep(state, layout) ?? (layout ? preparationStep(state) : undefined);
+    if (preparation) return preparation;
+    const notes = opening?.until?.(this.scene);
+    if (opening && !notes) return { words: opening.words?.(this.scene) ?? '' };
+    this.advance(notes || {});
+    return this.nextStep();
+  }
+
+  /** @type {(interruption: string) => Step} */
+  interruptedStep(interruption) {
+    if (this.progress.notes.stage === 0) {
+      this.repeat(); // nothing has been done yet
+      return { words: interruption };
+    }
+    if (!this.progress.notes.interruption) this.note({ interruption });
+    const words = `${interruption} ${t('The round did not plan that, so its result would not answer the question.')}`;
+    return { words, button: t('Repeat the round'), act: () => this.repeat(), isInstant: true };
+  }
+
+  /** @type {(stage: Stage, scene: object, order?: import('./requirements.mjs').Order) => Step} */
+  stepOf({ awaits, words: wordsFor, button, act, during, isAutomatic }, scene, order) {
     const awaited = awaits?.(scene);
     if (awaited) return { words: awaited };
-    if (order) return orderStep(this.host.state, order, words(scene));
-    if (!act) return { words: words(scene) };
-    return {
-      words: words(scene),
+    const words = wordsFor?.(scene) ?? '';
+    if (order) return orderStep(this.host.state, order, words);
+    if (!act) return { words };
+    const step = {
+      words,
       button: button?.(scene),
       act: async () => {
         if (during) this.taken = { words: during };
-        this.advance(await act(scene));
+        this.advance({ ...(await act(scene)), hasActed: !isAutomatic });
       },
     };
+    if (!isAutomatic || this.hasActionFailed) return step;
+    this.take(step);
+    return { words };
+  }
+
+  get isAtLastStage() {
+    return this.progress.notes.stage + 1 === this.round.stages.length;
+  }
+
+  get isAtLastRound() {
+    return this.progress.round + 1 === this.script.rounds.length;
+  }
+
+  /** @type {(outcome: import('./script.mjs').Outcome) => Step} */
+  conclude(outcome) {
+    const finding = { ...outcome, moment: this.host.capture(this.scene) };
+    this.note({ finding });
+    if (this.isAtLastStage && this.isAtLastRound) this.app.try(() => markDone(this.script.id));
+    return this.stepAfter(finding);
+  }
+
+  /** @type {(finding: Finding) => Step} */
+  stepAfter({ facts }) {
+    const words = t('In your run, {}', facts);
+    if (this.isAtLastStage && this.isAtLastRound) {
+      const finish = () => {
+        this.save({ ...untouched, isFinished: true });
+        return this.host.onFinish?.();
+      };
+      return { words, button: t('Finish'), act: finish };
+    }
+    const act = () => {
+      this.host.onAct?.();
+      if (this.isAtLastStage) this.save({ round: this.progress.round + 1, prediction: undefined, notes: {} });
+      else this.advance();
+    };
+    return { words, button: this.isAtLastStage ? t('Next round') : t('See what follows'), act, isInstant: true };
   }
 
   // The guide makes its next check only with a state from after the action.
@@ -231,142 +235,12 @@ export class Guide {
     this.taken = { words };
     this.host.onAct?.();
     this.app.redraw();
-    await this.app.try(async () => act?.());
+    this.hasActionFailed = !(await this.app.try(async () => {
+      await act?.();
+      return true;
+    }));
     await Promise.all([this.host.state.refresh.now(), this.host.refresh?.()]);
     this.taken = undefined;
     this.app.redraw();
-  }
-
-  // The button is never `disabled`, so that it keeps the keyboard's focus between steps.
-  /** @type {(step: Step, ...more: unknown[]) => unknown} */
-  stepView(step, ...more) {
-    const isOff = Boolean(this.taken) || !step.act;
-    const onclick = () => isOff || (step.isInstant ? step.act?.() : this.take(step));
-    return [
-      h(
-        'p',
-        { key: 'step', class: 'next-step' },
-        !step.command &&
-          h(
-            'button',
-            { key: 'next', class: 'plain strong', 'aria-disabled': `${isOff}`, onclick },
-            step.button ?? t('Wait …'),
-          ),
-        more,
-        h('span', { key: 'words', role: 'status' }, withCode(step.words)),
-      ),
-      step.command && copyable(step.command),
-    ];
-  }
-
-  roundView() {
-    const { id, rounds } = this.script;
-    const { round, prediction, results } = this.progress;
-    const { question: text, choices } = rounds[round];
-    const revealed = results.length > round;
-    if (this.isSettingUp || (prediction === undefined && this.taken))
-      return this.stepView(this.taken ?? this.nextStep());
-    if (prediction !== undefined && !revealed) {
-      return [
-        h(
-          'p',
-          { class: 'soft' },
-          withCode(text),
-          prediction !== null && [` ${t('Your prediction:')} `, h('b', null, withCode(choices[prediction].text))],
-        ),
-        this.stepView(this.taken ?? this.nextStep()),
-      ];
-    }
-    const choose = (/** @type {number | null} */ index) => this.save({ prediction: index });
-    const asked =
-      prediction === null
-        ? h('p', null, withCode(choices.find((choice) => choice.correct)?.why ?? ''))
-        : question(
-            { id: `${id}-${round}`, kind: 'predict', text, choices, chosen: prediction ?? null, revealed },
-            { choose },
-          );
-    if (!revealed) return [asked, h('button', { class: 'link', onclick: () => choose(null) }, t('Skip the question'))];
-    const isLast = round + 1 === rounds.length;
-    const act = () => {
-      this.host.onAct?.();
-      this.save({ isRunning: !isLast, round: round + 1, prediction: undefined, notes: {} });
-    };
-    const repeat = () => this.save({ results: results.slice(0, round), notes: {} });
-    return [
-      asked,
-      this.stepView(
-        {
-          words: t('In your run, {}', results[round]),
-          button: isLast ? t('Finish') : t('Next round'),
-          act,
-          isInstant: true,
-        },
-        h('button', { class: 'plain', onclick: repeat }, t('Repeat the round')),
-      ),
-    ];
-  }
-
-  runningView() {
-    const { rounds } = this.script;
-    const { round } = this.progress;
-    const leave = () => {
-      this.save({ isRunning: false });
-      this.host.onLeave();
-    };
-    return [
-      h(
-        'h2',
-        null,
-        t('Round {} of {}: {}', round + 1, rounds.length, rounds[round].title),
-        h('button', { class: 'aside', onclick: leave }, t('Leave the experiment')),
-      ),
-      this.roundView(),
-    ];
-  }
-
-  // Before and after the rounds.
-  /** @param {unknown} link */
-  summaryView(link) {
-    const { title, intro, conclusion, rounds } = this.script;
-    const results = this.progress.results.slice(0, rounds.length);
-    /** @type {(result: string, index: number) => unknown} */
-    const row = (result, index) => h('li', null, h('b', null, rounds[index].title), ': ', withCode(result));
-    return [
-      h('h2', null, title, link),
-      results.length > 0 && h('ol', null, results.map(row)),
-      this.stepView(
-        this.obstacle ?? {
-          words: results.length === rounds.length ? conclusion : intro,
-          button: results.length > 0 ? t('Start over') : t('Start the experiment'),
-          act: () => this.begin(),
-          isInstant: true,
-        },
-      ),
-      results.length === rounds.length && this.waysOn(),
-    ];
-  }
-
-  waysOn() {
-    const all = experiments();
-    const at = all.findIndex(({ id }) => id === this.script.id);
-    const { note, lab } = all[at];
-    return h(
-      'p',
-      { class: 'ways' },
-      this.app.console.labs !== false && [
-        h('a', { href: `/notes/${note}.md` }, t('Read the note')),
-        h('a', { href: `/lab/${lab}` }, t('Open lab {}', lab)),
-      ],
-      at + 1 < all.length && h('a', { href: all[at + 1].address }, `${t('Next experiment')} →`),
-    );
-  }
-
-  /** @param {unknown} [link] beside the title, while no round runs */
-  view(link) {
-    return h(
-      'section',
-      { key: 'experiment', class: 'experiment', 'aria-label': t('Experiment') },
-      this.isRunning ? this.runningView() : this.summaryView(link),
-    );
   }
 }

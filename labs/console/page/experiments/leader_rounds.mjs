@@ -1,6 +1,6 @@
 // The two-broker experiment: the leader dies three times, and each round changes one setting.
 import { plural, t } from '../labels.mjs';
-import { correct, unexpected, wrong } from './guide.mjs';
+import { correct, notYet, outcome, solved, wrong } from './script.mjs';
 
 /**
  * @typedef {import('../cluster/customers.mjs').Tally} Tally
@@ -11,20 +11,23 @@ import { correct, unexpected, wrong } from './guide.mjs';
  * @property {string} [topic] of the customers that this round started
  * @property {Record<string, string>} [expected]
  * @property {number} killed
- * @property {number} sentAtKill
+ * @property {boolean} [isStopped]
+ * @property {Tally} [atTakeover] the counts when the follower had become the leader
+ * @property {import('../model/cluster.mjs').Partition} [partition] of the customers' topic
  * @property {number} [waiting] the most orders that waited while the broker was down
+ * @typedef {import('./script.mjs').Stage<Scene>} Stage
  * @typedef {ReturnType<typeof plans>[number]} Plan
  */
 
 const orders_before_kill = 100;
 const orders_to_watch = 50;
-const counting_stage = 3;
 // Idempotence needs acks=all. If it were on, the first two rounds would differ in two settings.
 const constants = { idempotent: false, slow_followers: true };
 
 const plans = () => [
   {
     title: 'acks=1',
+    isDecidedAtTakeover: false,
     settings: { acks: '1', min_in_sync: 1 },
     question: t(
       'The topic has two replicas, and the follower fetches once a second. The producer uses `acks=1`. What happens to the acknowledged orders when the leader dies?',
@@ -42,13 +45,14 @@ const plans = () => [
       ),
       wrong(
         t('Some are missing until the old leader restarts.'),
-        t("The old leader returns as a follower, and truncates its log to match the new leader's log."),
+        t('The old leader returns as a follower, and removes the records that the new leader does not have.'),
       ),
     ],
     during: t('The follower takes over as the leader. Watch the counter "lost".'),
   },
   {
     title: 'acks=all',
+    isDecidedAtTakeover: true,
     settings: { acks: 'all', min_in_sync: 1 },
     question: t('Only one setting changes: the producer uses `acks=all`. What happens when the leader dies?'),
     choices: [
@@ -71,6 +75,7 @@ const plans = () => [
   },
   {
     title: 'acks=all, min.insync.replicas=2',
+    isDecidedAtTakeover: true,
     settings: { acks: 'all', min_in_sync: 2 },
     question: t(
       'Only one setting changes: the topic has `min.insync.replicas=2`. What happens to new orders while one broker is down?',
@@ -98,33 +103,59 @@ const plans = () => [
 /** @type {(tally: Tally) => number} */
 const sentOf = ({ acknowledged, waiting, refused }) => acknowledged + waiting + refused;
 
-/** @type {(scene: Scene) => string} */
-function resultOf({ tally: { lost, repeated, acks, min_in_sync: least }, waiting = 0 }) {
-  return [
-    plural('the cluster lost {} acknowledged order.', 'the cluster lost {} acknowledged orders.', lost),
+/** @type {(lost: number) => string} */
+const lossOf = (lost) =>
+  plural('the cluster lost {} acknowledged order.', 'the cluster lost {} acknowledged orders.', lost);
+
+/** @type {(scene: Scene) => import('./script.mjs').Outcome} */
+function resultOfTakeover({ tally: { lost, acknowledged, waiting, min_in_sync: least }, atTakeover }) {
+  const accepted = acknowledged - (atTakeover?.acknowledged ?? 0);
+  return outcome(
+    lost === 0 && (least > 1 ? accepted === 0 : accepted > 0),
+    lossOf(lost),
+    plural(
+      'The new leader has acknowledged {} order on its own.',
+      'The new leader has acknowledged {} orders on its own.',
+      accepted,
+    ),
+    least > 1 && plural('{} order is waiting.', '{} orders are waiting.', waiting),
+  );
+}
+
+/** @type {(scene: Scene) => import('./script.mjs').Outcome} */
+function resultOfCount({ tally: { lost, repeated, refused, acks, min_in_sync: least }, waiting = 0 }) {
+  return outcome(
+    acks === '1' ? lost > 0 : lost === 0,
+    lossOf(lost),
     acks === '1' && lost === 0 && t('That was luck: the follower had just fetched.'),
-    acks === 'all' && lost > 0 && unexpected(),
     least > 1 &&
       plural(
         'Up to {} order waited while the broker was down.',
         'Up to {} orders waited while the broker was down.',
         waiting,
       ),
+    refused > 0 && plural('The producer gave up on {} order.', 'The producer gave up on {} orders.', refused),
     repeated > 0 &&
       plural(
         'Retries stored {} duplicate, because idempotence is off in all rounds.',
         'Retries stored {} duplicates, because idempotence is off in all rounds.',
         repeated,
       ),
-  ]
-    .filter(Boolean)
-    .join(' ');
+  );
 }
 
-/** @type {(plan: Plan) => import('./guide.mjs').Stage<Scene>[]} */
-const stagesOf = ({ title, settings, during }) => [
+// The count of lost orders is right when the shop has read an order that was sent after the takeover.
+/** @type {(scene: Scene) => boolean} */
+function hasSeenNewLeader({ tally, atTakeover }) {
+  if (!atTakeover || sentOf(tally) < sentOf(atTakeover) + orders_to_watch) return false;
+  return tally.min_in_sync > 1 || tally.refused > 0 || tally.read - tally.repeated + tally.lost > sentOf(atTakeover);
+}
+
+/** @type {(plan: Plan) => Stage[]} */
+const stagesOf = ({ title, settings, during, isDecidedAtTakeover }) => [
   {
-    words: () => t('Customers send 50 orders a second to a new topic, and a shop reads them.'),
+    isAutomatic: true,
+    words: () => t('The round gets a new topic.'),
     button: () => t('Send orders with {}', title),
     act: async ({ customers }) => ({ topic: (await customers.start(2, { ...constants, ...settings })).topic }),
   },
@@ -134,44 +165,147 @@ const stagesOf = ({ title, settings, during }) => [
     words: ({ tally }) => t('Node {} is the leader. Compare the two logs below.', tally.leader),
     order: ({ tally }) => tally?.leader >= 0 && { name: 'kill', node: tally.leader },
   },
+  { words: () => during, until: (scene) => hasSeenNewLeader(scene) && {} },
+  ...(isDecidedAtTakeover ? [{ result: resultOfTakeover }] : []),
   {
-    awaits: ({ tally, killed, sentAtKill }) =>
-      ([killed, -1].includes(tally.leader) || sentOf(tally) < sentAtKill + orders_to_watch) && during,
-    words: () => during,
+    words: ({ tally, killed }) =>
+      t('Node {} is the leader now. See what changes when node {} returns.', tally.leader, killed),
     order: ({ killed }) => ({ name: 'revive', node: killed }),
   },
   {
     words: () => t("The broker is back as a follower, and copies the new leader's log."),
     button: () => t('Stop and count'),
-    act: ({ customers }) => customers.stop(),
+    act: ({ customers }) => customers.stop().then(() => ({ isStopped: true })),
   },
   {
     words: () => t('The shop is reading the last orders …'),
     until: ({ tally }) => tally.state === 'finished' && {},
   },
+  { result: resultOfCount },
 ];
 
 /** @type {(scene: Scene) => object | false} */
-function watch({ expected = {}, tally, sentAtKill, waiting = -1 }) {
+function watch({ expected = {}, tally, atTakeover, waiting = -1 }) {
   const dead = Object.keys(expected).find((node) => expected[node] === 'dead');
-  if (!dead || !tally || tally.waiting <= waiting) return false;
-  return { killed: Number(dead), sentAtKill: sentAtKill ?? sentOf(tally), waiting: tally.waiting };
+  if (!dead || !tally) return false;
+  if (!atTakeover && ![Number(dead), -1].includes(tally.leader)) return { killed: Number(dead), atTakeover: tally };
+  return tally.waiting > waiting && { waiting: tally.waiting };
 }
 
 /** @type {(scene: Scene) => string | false} */
-const interruption = ({ stage, topic, tally }) =>
+const interruption = ({ stage, topic, tally, isStopped }) =>
   stage > 0 &&
-  (tally?.topic !== topic || (stage < counting_stage && tally.state !== 'ordering')) &&
+  (tally?.topic !== topic || (!isStopped && tally.state !== 'ordering')) &&
   t("This round's customers have stopped.");
 
-/** @type {() => import('./guide.mjs').Script<Scene>} */
+// Only the rounds set min.insync.replicas, so that tells their customers from the learner's own.
+/** @type {(tally: Tally | null) => boolean} */
+export const isOwn = (tally) => tally?.min_in_sync === 0;
+
+/** @type {(scene: Scene) => import('./script.mjs').TaskState} */
+function safeFailover({ tally, partition }) {
+  if (!isOwn(tally) || !partition) return notYet(t('you have not started any customers.'));
+  const { lost, repeated, refused, acknowledged, acks, idempotent, state } = tally;
+  if (lost + repeated + refused > 0) {
+    return notYet(t('orders lost: {}, repeated: {}, given up: {}. Start new customers.', lost, repeated, refused));
+  }
+  if (partition.replicas.length < 2) return notYet(t('the partition has no follower that could take over.'));
+  if (partition.leader < 0) return notYet(t('the partition has no leader.'));
+  if (partition.epoch === 0) return notYet(t('node {} has been the only leader so far.', partition.leader));
+  if (state !== 'finished') return notYet(t('node {} leads now. Stop the customers to count.', partition.leader));
+  if (acks !== 'all') return notYet(t('no order was lost, but with `acks={}` that was luck.', acks));
+  if (!idempotent) return notYet(t('no order was repeated, but without idempotence that was luck.'));
+  return solved(t('the leader has changed, and the shop read each order once. Acknowledged orders: {}.', acknowledged));
+}
+
+/** @type {() => import('./terms.mjs').Terms} */
+const terms = () => ({
+  caption: t('One partition with two replicas. The follower has not fetched the dashed record yet.'),
+  drawing: [
+    { name: t('producer'), marks: [7] },
+    { words: `↓ ${t('order')} ↑ ${t('acknowledgement')}`, marks: [5, 6] },
+    {
+      name: t('node {}', 1),
+      role: t('leader'),
+      leads: true,
+      log: ['bread', 'tea', 'rice'],
+      committed: 2,
+      marks: [1, 2, 4],
+    },
+    { words: `↓ ${t('copies of the records')}`, marks: [] },
+    { name: t('node {}', 2), role: t('follower'), log: ['bread', 'tea'], committed: 2, marks: [1, 3, 4] },
+    { words: '', marks: [] },
+    { name: t('node {}', 3), role: t('controller'), marks: [8] },
+  ],
+  definitions: [
+    [
+      t('Replica'),
+      t('A cluster consists of several servers, or nodes. A replica is a copy of a partition on one of them.'),
+    ],
+    [
+      t('Leader'),
+      t(
+        "The replica that producers write to and consumers read from. The partition's epoch counts the changes of its leader.",
+      ),
+    ],
+    [t('Follower'), t("Any other replica. It fetches, or copies, the leader's records, so it can be a little behind.")],
+    [
+      t('In-sync replicas (ISR)'),
+      t(
+        "The leader, and the followers that keep up. A record is committed when all of them have it, and only then do consumers get it. This is not a consumer's commit.",
+      ),
+    ],
+    [
+      '`acks`',
+      t(
+        'The leader acknowledges a record: it tells the producer that the record is stored. With `acks=1`, it does so at once. With `acks=all`, it waits for all in-sync replicas.',
+      ),
+    ],
+    [
+      '`min.insync.replicas`',
+      t('The number of in-sync replicas that the topic requires for `acks=all`. The default is 1.'),
+    ],
+    [
+      t('Idempotence'),
+      t(
+        'A producer without an acknowledgement sends its record again. With idempotence, the leader recognizes that retry, and stores the record only once.',
+      ),
+    ],
+    [
+      t('Controller'),
+      t(
+        'The node that chooses a new leader when the old one dies. It chooses an in-sync replica, or an eligible one: a former member of the ISR that has all committed records.',
+      ),
+    ],
+  ],
+});
+
+/** @type {() => import('./script.mjs').Script<Scene>} */
 export const script = () => ({
   id: 'leader-experiment',
   layout: 'two-brokers',
   title: t('Experiment: what is lost when the leader dies?'),
   intro: t('You kill the leader three times, and change one setting between the rounds.'),
-  conclusion: t(
-    'Production clusters usually combine three replicas, `acks=all`, `min.insync.replicas=2` and idempotence. One broker can then fail without losing orders or stopping writes.',
-  ),
-  rounds: plans().map((plan) => ({ ...plan, stages: stagesOf(plan), result: resultOf, watch, interruption })),
+  terms: terms(),
+  rounds: plans().map((plan) => ({
+    ...plan,
+    intro: t('Customers send 50 orders a second to a new topic, and a shop reads them.'),
+    setup: 1,
+    stages: stagesOf(plan),
+    watch,
+    interruption,
+  })),
+  rules: [
+    t('With `acks=1`, acknowledged records can be lost when the leader dies.'),
+    t('With `acks=all`, the leader waits for all in-sync replicas, but it may be the only one.'),
+    t('With `min.insync.replicas=2` as well, the leader rejects a record that would have only one copy.'),
+    t(
+      'Production clusters usually combine three replicas, `acks=all`, `min.insync.replicas=2` and idempotence. One broker can then fail without losing orders or stopping writes.',
+    ),
+  ],
+  task: {
+    title: () => t('kill the leader without losing or repeating an order'),
+    text: t('Choose the settings, start the customers, kill the leader, and stop the customers.'),
+    check: safeFailover,
+  },
 });

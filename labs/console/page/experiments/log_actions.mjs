@@ -7,9 +7,17 @@ import { textOf } from '../model/log_cells.mjs';
 
 /**
  * @typedef {import('../model/log_cells.mjs').Log} Log
- * @typedef {import('./guide.mjs').Notes} Notes
+ * @typedef {import('./script.mjs').Notes} Notes
+ * @typedef {import('./terminal.mjs').Shell} Shell
  * @typedef {{ key: string, value: string | null, hours?: number }} Written `hours` ago; null is a tombstone
  * @typedef {{ positions: Record<number, number>, got: Written[], isCrashed?: boolean }} Consumer
+ * @typedef {object} Planned what the page itself has done to the topics
+ * @property {number} offsets taken by its records and markers, in all partitions
+ * @property {number} shipments
+ * @property {number} partitions
+ * @property {Record<string, unknown>} config
+ * @property {Record<string, Record<number, number>>} commits by group and partition
+ * @property {boolean} [isTransactionOpen]
  * @typedef {object} Scene
  * @property {number} stage
  * @property {number} next the number that new topics get
@@ -20,7 +28,9 @@ import { textOf } from '../model/log_cells.mjs';
  * @property {Log} shipped
  * @property {{ partition: number, offset: number }[]} sent
  * @property {Record<string, Consumer>} consumers by group, or by isolation level
- * @typedef {{ terminal: (scene: Scene) => string, act: (scene: Scene) => Promise<Notes | void> }} Action
+ * @property {Planned} planned
+ * @property {(action: Action) => Promise<Notes | void>} perform
+ * @typedef {{ terminal: (scene: Scene, shell: Shell) => string, act: (scene: Scene) => Promise<Notes | void> }} Action
  */
 
 export const billing = 'try-billing';
@@ -33,13 +43,8 @@ export const nextNumber = (names) =>
 /** @type {(text: string) => string} */
 const quoted = (text) => (/^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
 
-/** @type {(name: string, topic: string, ...options: unknown[]) => string} */
-const tool = (name, topic, ...options) =>
-  [`kafka-${name}.sh --bootstrap-server $BOOTSTRAP --topic ${topic}`, ...options.filter(Boolean)].join(' ');
-
-/** @type {(...lines: string[]) => string} */
-const python = (...lines) =>
-  `python3 -c 'import os, sys, time; from confluent_kafka import Producer\n${lines.join('\n')}' $BOOTSTRAP`;
+/** @type {(scene: Scene, changes: Partial<Planned>) => { planned: Planned }} */
+const planning = ({ planned }, changes) => ({ planned: { ...planned, ...changes } });
 
 /** @type {(topic: string, part: string, body: object) => Promise<any>} */
 const post = (topic, part, body) => patiently(() => send('POST', path('api', 'topics', topic, part), body));
@@ -65,12 +70,14 @@ export function setUp({ partitions = 1, config = {}, ships = false }, ...actions
   /** @type {(scene: Scene) => { topic: string, shipments: string }} */
   const namesIn = ({ next }) => ({ topic: `try-orders-${next}`, shipments: ships ? `try-shipments-${next}` : '' });
   return {
-    terminal: (scene) => {
+    terminal: (scene, shell) => {
       const names = namesIn(scene);
       const creations = Object.values(names)
         .filter(Boolean)
-        .map((name) => tool('topics', name, `--create --partitions ${partitions} --replication-factor 1`, ...settings));
-      return [...creations, ...actions.map(({ terminal }) => terminal({ ...scene, ...names }))].join('\n');
+        .map((name) =>
+          shell.tool('topics', name, `--create --partitions ${partitions} --replication-factor 1`, ...settings),
+        );
+      return [...creations, ...actions.map(({ terminal }) => terminal({ ...scene, ...names }, shell))].join('\n');
     },
     act: async (scene) => {
       await deleteOwnTopics();
@@ -81,15 +88,16 @@ export function setUp({ partitions = 1, config = {}, ships = false }, ...actions
         own.push([name, (await logOf(name)).topic_id]);
         sessionStorage.setItem('try-topics', JSON.stringify(own));
       }
-      let notes = { ...names, topic_id: own[0][1], sent: [], consumers: {} };
+      const planned = { offsets: 0, shipments: 0, partitions, config, commits: {} };
+      let notes = { ...names, topic_id: own[0][1], sent: [], consumers: {}, planned };
       for (const { act } of actions) notes = { ...notes, ...(await act({ ...scene, ...notes })) };
       return notes;
     },
   };
 }
 
-/** @type {(topic: string, records: Written[]) => string} */
-function producerCommand(topic, records) {
+/** @type {(shell: Shell, topic: string, records: Written[]) => string} */
+function producerCommand({ tool, python }, topic, records) {
   if (records.every(({ hours, value }) => hours === undefined && value !== null)) {
     const words = records.flatMap(({ key, value }) => [key, value ?? ''].map(quoted)).join(' ');
     return `printf '%s\\t%s\\n' ${words} | ${tool('console-producer', topic, '--reader-property parse.key=true')}`;
@@ -119,19 +127,25 @@ async function write(topic, records) {
 
 /** @type {(...records: Written[]) => Action} */
 export const produce = (...records) => ({
-  terminal: ({ topic }) => producerCommand(topic, records),
-  act: async ({ topic, sent }) => ({ sent: [...sent, ...(await write(topic, records))] }),
+  terminal: ({ topic }, shell) => producerCommand(shell, topic, records),
+  act: async (scene) => ({
+    sent: [...scene.sent, ...(await write(scene.topic, records))],
+    ...planning(scene, { offsets: scene.planned.offsets + records.length }),
+  }),
 });
 
 /** @type {() => Action} */
 export const addPartition = () => ({
-  terminal: ({ topic, log }) => tool('topics', topic, `--alter --partitions ${log.partitions.length + 1}`),
-  act: ({ topic, log }) => post(topic, 'partitions', { partitions: log.partitions.length + 1 }),
+  terminal: ({ topic, log }, { tool }) => tool('topics', topic, `--alter --partitions ${log.partitions.length + 1}`),
+  act: async (scene) => {
+    await post(scene.topic, 'partitions', { partitions: scene.log.partitions.length + 1 });
+    return planning(scene, { partitions: scene.planned.partitions + 1 });
+  },
 });
 
 /** @type {(config: Record<string, unknown>) => Action} */
 export const configure = (config) => ({
-  terminal: ({ topic }) =>
+  terminal: ({ topic }, { tool }) =>
     tool(
       'configs',
       topic,
@@ -140,7 +154,10 @@ export const configure = (config) => ({
         .map((pair) => pair.join('='))
         .join(','),
     ),
-  act: ({ topic }) => post(topic, 'config', { config }),
+  act: async (scene) => {
+    await post(scene.topic, 'config', { config });
+    return planning(scene, { config: { ...scene.planned.config, ...config } });
+  },
 });
 
 /** @type {(log: Log, group: string, partition?: number) => number | undefined} */
@@ -173,7 +190,7 @@ async function fetched(topic, query) {
 
 /** @type {(group: string, limit: number) => Action} it commits nothing */
 export const read = (group, limit) => ({
-  terminal: (scene) => {
+  terminal: (scene, { tool }) => {
     const { partition, from } = unreadBy(scene, group);
     return tool('console-consumer', scene.topic, `--partition ${partition} --offset ${from} --max-messages ${limit}`);
   },
@@ -187,7 +204,7 @@ export const read = (group, limit) => ({
 
 /** @type {(group: string, offsetsIn: (scene: Scene) => Record<number, number>) => Action} */
 export const commitTo = (group, offsetsIn) => ({
-  terminal: (scene) =>
+  terminal: (scene, { tool }) =>
     Object.entries(offsetsIn(scene))
       .map(([partition, offset]) =>
         tool(
@@ -202,6 +219,7 @@ export const commitTo = (group, offsetsIn) => ({
       const body = { topic: scene.topic, partition: Number(partition), offset };
       await patiently(() => send('POST', path('api', 'groups', group, 'offsets'), body));
     }
+    return planning(scene, { commits: { ...scene.planned.commits, [group]: offsetsIn(scene) } });
   },
 });
 
@@ -213,7 +231,13 @@ export function rewind(group, offset) {
   const { terminal, act } = commitTo(group, ({ log }) =>
     Object.fromEntries(log.partitions.map(({ index }) => [index, offset])),
   );
-  return { terminal, act: (scene) => act(scene).then(() => changed(scene, group, { positions: {} })) };
+  return { terminal, act: async (scene) => ({ ...(await act(scene)), ...changed(scene, group, { positions: {} }) }) };
+}
+
+/** @type {(scene: Scene, orders: Written[]) => Promise<{ planned: Planned }>} */
+async function shipAll(scene, orders) {
+  await write(scene.shipments, orders);
+  return planning(scene, { shipments: scene.planned.shipments + orders.length });
 }
 
 /**
@@ -224,7 +248,7 @@ export function consume(group, reset = 'earliest') {
   /** @type {(log: Log) => number} */
   const startIn = (log) => committedBy(log, group) ?? log.partitions[0][reset === 'latest' ? 'end' : 'start'];
   return {
-    terminal: ({ topic, shipments, log }) => {
+    terminal: ({ topic, shipments, log }, { tool }) => {
       const count = log.partitions[0].end - startIn(log);
       const until = count > 0 ? `--max-messages ${count}` : '--timeout-ms 10000';
       const command = tool(
@@ -239,9 +263,9 @@ export function consume(group, reset = 'earliest') {
     },
     act: async (scene) => {
       const { got, to } = await fetched(scene.topic, { partition: 0, from: startIn(await logOf(scene.topic)) });
-      if (scene.shipments) await write(scene.shipments, got);
-      await commitTo(group, () => ({ 0: to })).act(scene);
-      return changed(scene, group, { positions: {}, got, isCrashed: false });
+      const shipped = scene.shipments ? await shipAll(scene, got) : {};
+      const committed = await commitTo(group, () => ({ 0: to })).act({ ...scene, ...shipped });
+      return { ...committed, ...changed(scene, group, { positions: {}, got, isCrashed: false }) };
     },
   };
 }
@@ -250,8 +274,9 @@ export function consume(group, reset = 'earliest') {
 export function ship(group) {
   const ordersIn = (/** @type {Scene} */ { consumers }) => consumers[group]?.got ?? [];
   return {
-    terminal: (scene) => (ordersIn(scene).length > 0 ? producerCommand(scene.shipments, ordersIn(scene)) : ''),
-    act: async (scene) => void (await write(scene.shipments, ordersIn(scene))),
+    terminal: (scene, shell) =>
+      ordersIn(scene).length > 0 ? producerCommand(shell, scene.shipments, ordersIn(scene)) : '',
+    act: (scene) => shipAll(scene, ordersIn(scene)),
   };
 }
 
@@ -263,22 +288,27 @@ export const crash = (group) => ({
 
 /** @type {(record: Written, commits: boolean) => Action} without a commit, the producer crashes */
 export const transact = ({ key, value }, commits) => ({
-  terminal: ({ topic }) =>
+  terminal: ({ topic }, { python }) =>
     python(
       `producer = Producer({"bootstrap.servers": sys.argv[1], "transactional.id": "${topic}", "transaction.timeout.ms": 600000})`,
       'producer.init_transactions(); producer.begin_transaction()',
       `producer.produce("${topic}", ${[value, key].map((text) => JSON.stringify(text).replaceAll("'", "'\\''")).join(', ')})`,
       commits ? 'producer.commit_transaction()' : 'producer.flush(); os._exit(0)',
     ),
-  act: async ({ topic }) =>
-    void (await post(topic, 'transactions', { transactional_id: topic, key, value, commit: commits })),
+  act: async (scene) => {
+    const { topic, planned } = scene;
+    await post(topic, 'transactions', { transactional_id: topic, key, value, commit: commits });
+    // The producer's start aborts the open transaction. An abort and a commit each write a marker.
+    const markers = Number(Boolean(planned.isTransactionOpen)) + Number(commits);
+    return planning(scene, { offsets: planned.offsets + 1 + markers, isTransactionOpen: !commits });
+  },
 });
 
 export const levels = ['read_uncommitted', 'read_committed'];
 
 /** @type {() => Action} */
 export const readAtBothLevels = () => ({
-  terminal: ({ topic }) =>
+  terminal: ({ topic }, { tool }) =>
     levels
       .map((level) =>
         tool('console-consumer', topic, `--partition 0 --offset earliest --isolation-level ${level} --timeout-ms 3000`),

@@ -1,6 +1,6 @@
 // The experiment "Where does a record go?".
 import { t } from '../labels.mjs';
-import { correct, wrong } from './guide.mjs';
+import { textOf } from '../model/log_cells.mjs';
 import {
   addPartition,
   billing,
@@ -13,7 +13,8 @@ import {
   setUp,
   valuesOf,
 } from './log_actions.mjs';
-import { onOneLog, outcome, records, step, waiting } from './log_script.mjs';
+import { onOneLog, preparing, records, step, taskOnLog, waiting } from './log_script.mjs';
+import { correct, notYet, outcome, solved, wrong } from './script.mjs';
 
 /** @typedef {import('./log_script.mjs').Round} Round */
 
@@ -23,6 +24,7 @@ const audit = 'try-audit';
 /** @type {() => Round} */
 const keys = () => ({
   title: t('Keys and partitions'),
+  intro: t('A topic consists of partitions. Each partition is a log: a list that grows only at its end.'),
   setup: 2,
   question: t(
     "Bob's first order is in partition 0. He sends a second one. Then you add a fourth partition, and he sends a third. Where do these two orders go?",
@@ -46,11 +48,7 @@ const keys = () => ({
     ),
   ],
   stages: [
-    step(
-      t('A topic consists of partitions. Each partition is a log: a list that grows only at its end.'),
-      t('Create a topic with three partitions'),
-      setUp({ partitions: 3 }),
-    ),
+    preparing(setUp({ partitions: 3 })),
     step(
       t(
         'Each order is a message, or record. Its key is the customer, its value is the item, and its offset is its place in the partition.',
@@ -66,17 +64,20 @@ const keys = () => ({
     step(t('The shop grows, and needs more partitions.'), t('Add a partition'), addPartition()),
     waiting(t('The broker creates the partition …'), ({ log }) => log.partitions.length > 3 && {}),
     step(t('No record has moved to the new partition.'), t("Send Bob's third order"), produce(...records('bob salt'))),
+    {
+      result: ({ sent: [, tea, , , milk, salt] }) =>
+        outcome(
+          tea.partition === milk.partition && milk.partition !== salt.partition,
+          t("Bob's orders went to the partitions {}, {} and {}.", tea.partition, milk.partition, salt.partition),
+        ),
+    },
   ],
-  result: ({ sent: [, tea, , , milk, salt] }) =>
-    outcome(
-      tea.partition === milk.partition && milk.partition !== salt.partition,
-      t("Bob's orders went to the partitions {}, {} and {}.", tea.partition, milk.partition, salt.partition),
-    ),
 });
 
 /** @type {() => Round} */
 const groups = () => ({
   title: t('Two groups'),
+  intro: t('This round has a new topic with one partition and four orders.'),
   setup: 3,
   question: t(
     'The group `try-billing` has read three of four orders, and committed. Now another group, `try-shipping`, starts at the beginning. What does it get?',
@@ -96,11 +97,7 @@ const groups = () => ({
     ),
   ],
   stages: [
-    step(
-      t('This round has a new topic with one partition.'),
-      t('Send four orders'),
-      setUp({}, produce(...records('ann bread', 'bob tea', 'joe rice', 'ann jam'))),
-    ),
+    preparing(setUp({}, produce(...records('ann bread', 'bob tea', 'joe rice', 'ann jam')))),
     step(
       t(
         'A consumer reads for a group, which stands for one application. Its position △, the next offset to read, is only in its memory.',
@@ -114,25 +111,27 @@ const groups = () => ({
       commit(billing),
     ),
     step(t('The second group reads what it finds, and commits.'), t('Read as the second group'), consume(shipping)),
+    {
+      result: ({
+        consumers: {
+          [shipping]: { got },
+        },
+      }) => outcome(got.length === 4, t('the second group got {}.', valuesOf(got))),
+    },
     step(t('Watch the lag of both groups.'), t('Send another order'), produce(...records('eve soap'))),
+    {
+      result: ({ log }) => {
+        const lags = [billing, shipping].map((group) => log.partitions[0].end - (committedBy(log, group) ?? 0));
+        return outcome(true, t('the first group now has a lag of {}, and the second group a lag of {}.', ...lags));
+      },
+    },
   ],
-  result: ({ log, consumers }) => {
-    const [{ end, cells = [] }] = log.partitions;
-    const lags = [billing, shipping].map((group) => end - (committedBy(log, group) ?? 0));
-    const { got } = consumers[shipping];
-    const facts = t(
-      '`try-shipping` got {}. Records in the log: {}. The lags are {} and {}.',
-      valuesOf(got),
-      cells.length,
-      ...lags,
-    );
-    return outcome(got.length === 4, facts);
-  },
 });
 
 /** @type {() => Round} */
 const starts = () => ({
   title: t('Where a group starts'),
+  intro: t('This round has a new topic with one partition and three orders.'),
   setup: 4,
   question: t(
     'A new group, `try-audit`, starts with the default settings of the Java client. Then a fourth order arrives. What does that group get?',
@@ -151,11 +150,7 @@ const starts = () => ({
     ),
   ],
   stages: [
-    step(
-      t('This round has a new topic with one partition.'),
-      t('Send three orders'),
-      setUp({}, produce(...records('ann bread', 'bob tea', 'joe rice'))),
-    ),
+    preparing(setUp({}, produce(...records('ann bread', 'bob tea', 'joe rice')))),
     step(t('The group `try-billing` reads from the beginning, and commits.'), t('Read all orders'), consume(billing)),
     step(
       t('To repeat its work from offset 1, you stop the group, and move its offset back.'),
@@ -166,13 +161,31 @@ const starts = () => ({
     step(t('The new group has never committed an offset.'), t('Start the new group'), consume(audit, 'latest')),
     step(t('Its first commit shows where it has started.'), t('Send another order'), produce(...records('eve soap'))),
     step(t('The new group continues at its committed offset.'), t('Read as the new group'), consume(audit, 'latest')),
+    {
+      result: ({
+        log,
+        consumers: {
+          [audit]: { got },
+        },
+      }) =>
+        outcome(
+          got.length === 1,
+          t('the new group got {} of the {} orders: {}.', got.length, log.partitions[0].end, valuesOf(got)),
+        ),
+    },
   ],
-  result: ({ consumers: { [audit]: late, [billing]: rewound } }) =>
-    outcome(
-      late.got.length === 1 && rewound.got.length === 2,
-      t('`try-billing` got {} after the rewind. `try-audit` got {}.', valuesOf(rewound.got), valuesOf(late.got)),
-    ),
 });
+
+/** @type {(scene: import('./log_script.mjs').Scene) => import('./script.mjs').TaskState} */
+function spreadOfAnn({ log }) {
+  const places = log.partitions
+    .filter(({ records: stored = [] }) => stored.some(({ key }) => textOf(key) === 'ann'))
+    .map(({ index }) => index);
+  if (places.length > 1) return solved(t("Ann's orders are in the partitions {}.", places.join(', ')));
+  return notYet(
+    places.length === 1 ? t("all of Ann's orders are in partition {}.", places[0]) : t('no record has the key `ann`.'),
+  );
+}
 
 /** @type {() => import('./log_script.mjs').LogScript} */
 export const script = () => ({
@@ -182,11 +195,21 @@ export const script = () => ({
   intro: t(
     "You write orders to a real topic, and read them. Each of the three rounds deletes the previous round's topic.",
   ),
-  conclusion: t(
-    "Now try your own ideas below. Other programs' records appear, too. This page hashes keys like the Java client; kcat's default hash differs.",
-  ),
   rounds: onOneLog(keys(), groups(), starts()),
-  playground: setUp({ partitions: 3 }),
+  rules: [
+    t('Records with the same key go to the same partition, as long as the number of partitions stays the same.'),
+    t('Reading removes nothing. Each group has its own committed offsets.'),
+    t('A group without a committed offset starts where `auto.offset.reset` says.'),
+  ],
+  task: taskOnLog(
+    t("get Ann's orders into two partitions"),
+    t(
+      "Her key is `ann`. Other programs' records count, too. This page hashes keys like the Java client; kcat's default hash differs.",
+    ),
+    spreadOfAnn,
+  ),
+  playground: setUp({ partitions: 3 }, produce(...records('ann bread', 'bob tea', 'joe rice'))),
+  typed: { key: 'ann', value: 'eggs' },
   buttons: (typed) => [
     [t('Send'), produce(typed)],
     [t('Read one record'), read(billing, 1)],

@@ -3,7 +3,8 @@
 import { get, path, send } from '../api.mjs';
 import { t } from '../labels.mjs';
 import { leaderOf } from '../model/quorum.mjs';
-import { correct, unexpected, wrong } from './guide.mjs';
+import { terms } from './quorum_terms.mjs';
+import { correct, notYet, outcome, solved, wrong } from './script.mjs';
 
 /**
  * @typedef {import('../model/quorum.mjs').Picture} Picture
@@ -16,11 +17,14 @@ import { correct, unexpected, wrong } from './guide.mjs';
  * @property {string} topic
  * @property {string | null} error of the request that creates the topic
  * @property {string} produced
+ * @property {boolean} isStored
  * @property {boolean} exists
+ * @property {number} [wanted] the node that the task asks for
  * @typedef {Notes & { stage: number, now: Picture, steps: QuorumStep[] }} Scene `steps` are those of this round
- * @typedef {import('./guide.mjs').Stage<Scene>} Stage
- * @typedef {import('./guide.mjs').Round<Scene> & { focus: (scene: Scene) => QuorumStep | undefined }} Round
- *   `focus` is the step that explains the result
+ * @typedef {import('./script.mjs').Stage<Scene>} Stage
+ * @typedef {import('./script.mjs').Round<Scene> & { focus: (scene: Scene) => QuorumStep | undefined }} Round
+ *   `focus` is the step that decides the question
+ * @typedef {import('./script.mjs').Outcome} Outcome
  */
 
 /** @type {() => Promise<string[]>} */
@@ -87,16 +91,20 @@ const sameLeaderFor =
   ({ stage, now, epoch }) =>
     stage < stages && (leaderOf(now)?.epoch ?? 0) > epoch && t('The voters have elected a leader again.');
 
-/** @type {(scene: Scene) => string} */
+/** @type {(scene: Scene) => Outcome} */
 function resultOfKill(scene) {
   const { first, second, topic, error } = scene;
   const { id = -1, epoch, granted = [] } = successorOf(scene) ?? {};
   const elected = t('node {} won epoch {} with the votes of nodes {}.', id, `${epoch}`, granted.join(', '));
-  if (error) return `${elected} ${unexpected()} ${failureOf(scene)}`;
-  if (id !== first) return `${elected} ${unexpected()} ${t('That node had `{}`, too.', topic)}`;
-  return stepOf(scene, 'refuse', first)?.candidate === second
-    ? `${elected} ${t('It refused node {}, whose log lacked `{}`.', second, topic)}`
-    : `${elected} ${t('Node {} lacked `{}`, but it asked too late to be refused for that.', second, topic)}`;
+  if (error) return outcome(false, elected, failureOf(scene));
+  if (id !== first) return outcome(false, elected, t('That node had `{}`, too.', topic));
+  return outcome(
+    true,
+    elected,
+    stepOf(scene, 'refuse', first)?.candidate === second
+      ? t('It refused node {}, whose log lacked `{}`.', second, topic)
+      : t('Node {} lacked `{}`, but it asked too late to be refused for that.', second, topic),
+  );
 }
 
 /** @type {(canCut: boolean) => Round} */
@@ -145,21 +153,24 @@ const killLeader = (canCut) => ({
       order: ({ second }) => ({ name: canCut ? 'heal' : 'revive', node: second }),
     },
     { words: electing, until: (scene) => Boolean(successorOf(scene)) && {} },
+    { result: resultOfKill },
   ],
   interruption: sameLeaderFor(3),
-  focus: (scene) => stepOf(scene, 'refuse', scene.first) ?? stepOf(scene, 'lead'),
-  result: resultOfKill,
+  focus: (scene) => stepOf(scene, 'lead', successorOf(scene)?.id),
 });
 
-/** @type {(scene: Scene) => string} */
+/** @type {(scene: Scene) => Outcome} */
 function resultOfCut(scene) {
   const { leader, topic, error, exists, steps } = scene;
-  if (exists || hasTopic(scene, leader))
-    return `${t('a majority got the record, so `{}` exists.', topic)} ${unexpected()}`;
+  if (exists || hasTopic(scene, leader)) return outcome(false, t('a majority got the record, so `{}` exists.', topic));
   const missing = t('`{}` does not exist.', topic);
   return steps.some(({ kind, text }) => kind === 'append' && text.includes(`"create ${topic}"`))
-    ? `${missing} ${t('Node {} appended the record, returned `{}`, and later removed the record.', leader, `${error}`)}`
-    : `${missing} ${unexpected()} ${t('Node {} returned `{}`, and appended nothing.', leader, `${error}`)}`;
+    ? outcome(
+        true,
+        missing,
+        t('Node {} appended the record, returned `{}`, and later removed the record.', leader, `${error}`),
+      )
+    : outcome(false, missing, t('Node {} returned `{}`, and appended nothing.', leader, `${error}`));
 }
 
 /** @type {() => Round} */
@@ -197,7 +208,7 @@ const cutLeader = () => ({
       words: (scene) =>
         scene.error
           ? `${failureOf(scene)} ${t("Node {} leads now. Compare its log with node {}'s.", `${successorOf(scene)?.id}`, scene.leader)}`
-          : unexpected(),
+          : t('The round took another course than planned.'),
       order: ({ leader }) => ({ name: 'heal', node: leader }),
     },
     {
@@ -206,25 +217,32 @@ const cutLeader = () => ({
       button: () => t('List the topics'),
       act: async ({ topic }) => ({ exists: (await topicNames()).includes(topic) }),
     },
+    { result: resultOfCut },
   ],
   interruption: sameLeaderFor(1),
   focus: (scene) => stepOf(scene, 'truncate', scene.leader),
-  result: resultOfCut,
 });
 
 /** @type {(scene: Scene) => Promise<Partial<Notes>>} */
 async function produceAndCreate({ topic, leader }) {
   const record = { partition: 0, key: null, value: 'paid', headers: {} };
   const produced = await send('POST', path('api', 'topics', topic, 'records'), record).then(
-    ({ offset }) => t('the broker stored a record in `{}` at offset {}.', topic, offset),
-    ({ message }) => `${t('producing to `{}` failed: {}.', topic, message)} ${unexpected()}`,
+    ({ offset }) => ({
+      isStored: true,
+      produced: t('the broker stored a record in `{}` at offset {}.', topic, offset),
+    }),
+    ({ message }) => ({ isStored: false, produced: t('producing to `{}` failed: {}.', topic, message) }),
   );
-  return { produced, ...(await create(leader, await unusedName('returns'))) };
+  return { ...produced, ...(await create(leader, await unusedName('returns'))) };
 }
 
-/** @type {(notes: Notes) => string} */
+/** @type {(notes: Notes) => Outcome} */
 const resultOfLoss = (notes) =>
-  `${notes.produced} ${failureOf(notes) ?? `${unexpected()} ${t('A majority was back, and created `{}`.', notes.topic)}`}`;
+  outcome(
+    notes.isStored && Boolean(notes.error),
+    notes.produced,
+    failureOf(notes) ?? t('A majority was back, and created `{}`.', notes.topic),
+  );
 
 /** @type {() => Round} */
 const loseMajority = () => ({
@@ -271,15 +289,19 @@ const loseMajority = () => ({
       button: () => t('Produce a record, and create a topic'),
       act: produceAndCreate,
     },
-    {
-      words: (scene) => t('Without a majority, {}', resultOfLoss(scene)),
-      order: () => ({ name: 'restore' }),
-    },
+    { result: resultOfLoss },
+    { words: () => t('The quorum needs a second voter to elect a leader.'), order: () => ({ name: 'restore' }) },
     { words: electing, until: ({ now }) => isSettled(now) && {} },
+    {
+      result: ({ now }) =>
+        outcome(
+          true,
+          t('node {} won epoch {} when the majority was back.', `${leaderOf(now)?.id}`, `${leaderOf(now)?.epoch}`),
+        ),
+    },
   ],
   interruption: sameLeaderFor(3),
   focus: (scene) => stepOf(scene, 'resign', scene.leader),
-  result: resultOfLoss,
 });
 
 /** @type {Stage} */
@@ -292,9 +314,17 @@ const opening = {
   },
 };
 
+/** @type {(scene: Scene) => import('./script.mjs').TaskState} */
+function leadershipOfWanted({ now, wanted }) {
+  const leader = leaderOf(now);
+  if (!leader) return notYet(t('the quorum has no leader.'));
+  const facts = t('node {} leads in epoch {}.', leader.id, `${leader.epoch}`);
+  return leader.id === wanted ? solved(facts) : notYet(facts);
+}
+
 /**
  * Only ./lab cluster can cut a network at the moment that the second round needs.
- * @type {(canCut: boolean) => import('./guide.mjs').Script<Scene>}
+ * @type {(canCut: boolean) => import('./script.mjs').Script<Scene>}
  */
 export const script = (canCut) => ({
   id: 'quorum-experiment',
@@ -303,9 +333,21 @@ export const script = (canCut) => ({
   intro: canCut
     ? t('You kill and cut off controllers in three rounds, and step through each election.')
     : t('You kill and restart controllers from a terminal in two rounds, and step through each election.'),
-  conclusion: t(
-    'Elections and commits both need a majority, and any two majorities share a voter. Three controllers survive one failure, and five survive two.',
-  ),
+  terms: terms(),
   opening,
   rounds: canCut ? [killLeader(true), cutLeader(), loseMajority()] : [killLeader(false), loseMajority()],
+  rules: [
+    t(
+      'Elections and commits both need a majority, and any two majorities share a voter. Three controllers survive one failure, and five survive two.',
+    ),
+    t('A voter refuses a node whose log is behind its own, so a new leader has every committed record.'),
+    t('Without a majority, the metadata cannot change, but a broker keeps serving its partitions.'),
+  ],
+  task: {
+    title: ({ wanted }) => t('make node {} the leader', wanted ?? '…'),
+    text: canCut
+      ? t('Use the buttons of the nodes. One way needs no luck.')
+      : t('Kill and restart nodes in a terminal. One way needs no luck.'),
+    check: leadershipOfWanted,
+  },
 });

@@ -1,9 +1,10 @@
 // The experiment "When is a record removed?". A record's age comes from its timestamp, and so does the
 // end of a segment. So the rounds write records from hours ago, and nobody waits.
 import { t } from '../labels.mjs';
-import { correct, wrong } from './guide.mjs';
-import { billing, commitTo, configure, hour_ms, produce, setUp } from './log_actions.mjs';
-import { onOneLog, outcome, records, step, waiting } from './log_script.mjs';
+import { textOf } from '../model/log_cells.mjs';
+import { billing, commitTo, committedBy, configure, hour_ms, produce, setUp, valuesOf } from './log_actions.mjs';
+import { onOneLog, preparing, records, step, taskOnLog, waiting } from './log_script.mjs';
+import { correct, notYet, outcome, solved, wrong } from './script.mjs';
 
 /**
  * @typedef {import('./log_script.mjs').Round} Round
@@ -22,11 +23,20 @@ const goneIn = ({ sent, log }) =>
 const removalOf = (words, count, name) =>
   waiting(words, (scene) => goneIn(scene).length >= count && { [name]: goneIn(scene) });
 
+/** @type {(scene: Scene, customer: string) => import('../model/log_cells.mjs').LogRecord[]} */
+const addressesOf = ({ log }, customer) =>
+  log.partitions
+    .flatMap((partition) => partition.records ?? [])
+    .filter(({ key, value }) => value && textOf(key) === customer);
+
 const cleaning = () => t('The log cleaner compacts the closed segments …');
 
 /** @type {() => Round} */
 const retention = () => ({
   title: t('Retention'),
+  intro: t(
+    'This topic has the orders of the last eleven hours. A partition is stored in files called segments, each named after its first offset. New records go to the last one, the active segment. Here, a segment spans at most three hours.',
+  ),
   setup: 1,
   question: t(
     'The segments begin at the offsets 0, 3 and 5. The group `try-billing` has read only the first order. You set the retention, `retention.ms`, to five hours. Which orders are deleted?',
@@ -48,11 +58,7 @@ const retention = () => ({
     ),
   ],
   stages: [
-    step(
-      t(
-        'A partition is stored in files called segments, each named after its first offset. New records go to the last one, the active segment. Here, a segment spans at most three hours.',
-      ),
-      t('Send the orders of the last eleven hours'),
+    preparing(
       setUp(
         { config },
         produce(
@@ -63,21 +69,35 @@ const retention = () => ({
     ),
     step(t('The default retention is seven days.'), t('Keep five hours'), configure({ 'retention.ms': 5 * hour_ms })),
     removalOf(t('The broker looks for expired segments …'), 1, 'gone'),
+    {
+      result: ({ gone, log }) =>
+        outcome(
+          gone.length === 3,
+          t(
+            'the broker deleted the offsets {}. `try-billing` had not read {} of these orders.',
+            gone.join(', '),
+            log.partitions[0].start - (committedBy(log, billing) ?? 0),
+          ),
+        ),
+    },
   ],
-  result: ({ gone }) =>
-    outcome(
-      gone.length === 3,
-      t(
-        'the broker deleted the offsets {}. `try-billing` had not read {} of these orders.',
-        gone.join(', '),
-        gone.length - 1,
-      ),
-    ),
 });
+
+/** @type {(scene: Scene, removed: number[], planned: number) => import('./script.mjs').Outcome} */
+function compacted(scene, removed, planned) {
+  const left = addressesOf(scene, 'ann').map(({ value }) => ({ key: 'ann', value: textOf(value) }));
+  return outcome(
+    left.length === planned,
+    t('the log cleaner removed the offsets {}. The key `ann` still has {}.', removed.join(', '), valuesOf(left)),
+  );
+}
 
 /** @type {() => Round} */
 const compaction = () => ({
   title: t('Compaction'),
+  intro: t(
+    "This topic says where each customer lives. The key is the customer, and only the key's latest value matters.",
+  ),
   setup: 1,
   question: t(
     'Compaction removes a record if a later one has the same key, but it looks only at closed segments. The active segment begins at offset 5. Which records with the key `ann` remain after the first compaction?',
@@ -90,7 +110,7 @@ const compaction = () => ({
     correct(
       t('`Kyiv`, `Riga` and `Bern`.'),
       t(
-        "The log cleaner keeps each key's latest record in the closed segments, and leaves the active segment alone. So a consumer can still get several values of a key, and the last one counts. The picture now shows the second compaction. No record changes its offset: the log gets gaps.",
+        "The log cleaner keeps each key's latest record in the closed segments, and leaves the active segment alone. So a consumer can still get several values of a key, and the last one counts. No record changes its offset: the log gets gaps.",
       ),
     ),
     wrong(
@@ -99,9 +119,7 @@ const compaction = () => ({
     ),
   ],
   stages: [
-    step(
-      t("This topic says where each customer lives. The key is the customer, and only the key's latest value matters."),
-      t('Send seven addresses'),
+    preparing(
       setUp(
         { config },
         produce(
@@ -117,29 +135,28 @@ const compaction = () => ({
       configure(compact),
     ),
     removalOf(cleaning(), 2, 'first'),
+    { result: (scene) => compacted(scene, scene.first, 3) },
     step(
-      t(
-        'Look at what is left of `ann`. The active segment is more than three hours old, so the next record closes it.',
-      ),
+      t('The active segment is more than three hours old, so the next record closes it.'),
       t('Start a new segment'),
       produce(...records('joe Baku')),
     ),
     removalOf(cleaning(), 4, 'all'),
+    {
+      result: (scene) =>
+        compacted(
+          scene,
+          scene.all.filter((/** @type {number} */ offset) => !scene.first.includes(offset)),
+          1,
+        ),
+    },
   ],
-  result: ({ first, all }) =>
-    outcome(
-      first.length === 2,
-      t(
-        'the log cleaner first removed the offsets {}. Only when the active segment was closed did it also remove {}.',
-        first.join(', '),
-        all.filter((/** @type {number} */ offset) => !first.includes(offset)).join(', '),
-      ),
-    ),
 });
 
 /** @type {() => Round} */
 const tombstone = () => ({
   title: t('A tombstone'),
+  intro: t('This topic is compacted from the start. Each key has one record, so there is nothing to remove.'),
   setup: 1,
   question: t(
     'Bob closes his account. You write a tombstone: a record with the key `bob` and no value (`null`). What remains of Bob after the next compaction of that record?',
@@ -158,9 +175,7 @@ const tombstone = () => ({
     wrong(t('His address and the tombstone.'), t('That is true only until the log cleaner has reached the tombstone.')),
   ],
   stages: [
-    step(
-      t('This topic is compacted from the start. Each key has one record, so there is nothing to remove.'),
-      t('Send three addresses'),
+    preparing(
       setUp({ config: { ...config, ...compact } }, produce(...records('ann Oslo 8', 'bob Rome 8', 'eve Lima 8'))),
     ),
     step(
@@ -174,13 +189,26 @@ const tombstone = () => ({
       produce(...records('joe Baku')),
     ),
     removalOf(cleaning(), 1, 'gone'),
+    {
+      result: ({ gone, sent: [, address, , { offset }] }) =>
+        outcome(
+          `${gone}` === `${address.offset}`,
+          t('the log cleaner removed offset {}. The tombstone has offset {}.', gone.join(', '), offset),
+        ),
+    },
   ],
-  result: ({ gone, sent: [, address, , { offset }] }) =>
-    outcome(
-      `${gone}` === `${address.offset}`,
-      t('the log cleaner removed offset {}. The tombstone has offset {}.', gone.join(', '), offset),
-    ),
 });
+
+/** @type {(scene: Scene) => import('./script.mjs').TaskState} */
+function removalOfBob(scene) {
+  const [bob] = addressesOf(scene, 'bob');
+  if (!addressesOf(scene, 'ann').some(({ offset }) => offset === 0)) {
+    return notYet(t('the address of Ann at offset 0 is gone. Click "New topic" to try again.'));
+  }
+  return bob
+    ? notYet(t('the log has an address of Bob at offset {}.', bob.offset))
+    : solved(t("the log has no address of Bob, and Ann's address is still at offset 0."));
+}
 
 /** @type {() => import('./log_script.mjs').LogScript} */
 export const script = () => ({
@@ -190,10 +218,20 @@ export const script = () => ({
   intro: t(
     'In three rounds, a real broker removes records by age and by key. You predict each result first. Each round deletes the topic of the one before.',
   ),
-  conclusion: t('Now try your own ideas below. In your topic, a segment spans five seconds.'),
   rounds: onOneLog(retention(), compaction(), tombstone()),
+  rules: [
+    t('Retention deletes whole segments, whether anybody has read them or not.'),
+    t("Compaction keeps each key's latest record, and leaves the active segment alone."),
+    t('A tombstone deletes a key from a compacted topic. No record ever changes its offset.'),
+  ],
+  task: taskOnLog(
+    t("remove Bob's address, and keep Ann's"),
+    t('In this topic, a record starts a new segment if the active one is more than five seconds old.'),
+    removalOfBob,
+  ),
   cleansUp: true,
-  playground: setUp({ config: { 'segment.ms': 5000 } }),
+  playground: setUp({ config: { 'segment.ms': 5000 } }, produce(...records('ann Oslo', 'bob Rome'))),
+  typed: { key: 'joe', value: 'Baku' },
   buttons: (typed) => [
     [t('Send'), produce(typed)],
     [t('Send the tombstone'), produce({ key: typed.key, value: null })],

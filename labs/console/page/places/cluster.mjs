@@ -1,14 +1,13 @@
 // Cluster: /cluster. The network, the quorum, and each replica of each partition, as they change. Which
-// partitions are shown is in the ?query: topic, under_replicated, internal, from. With ?experiment, the page
-// offers the experiment "A leader dies" on any cluster.
+// partitions are shown is in the ?query: topic, under_replicated, internal, from. With ?experiment, the address
+// is that of the experiment "A leader dies".
 import { ClusterState } from '../cluster/cluster_state.mjs';
 import { Customers } from '../cluster/customers.mjs';
 import { News } from '../cluster/news.mjs';
 import { nodesView } from '../cluster/nodes.mjs';
 import { Orders } from '../cluster/orders.mjs';
 import { replicaTable } from '../cluster/replicas.mjs';
-import { Guide } from '../experiments/guide.mjs';
-import { script } from '../experiments/leader_rounds.mjs';
+import { LeaderPlace } from '../experiments/leader_place.mjs';
 import { plural, t, withCode } from '../labels.mjs';
 import { Changes, healthOf, nodesOf, partitionsOf, quorumOf } from '../model/cluster.mjs';
 import { clock, number } from '../model/text.mjs';
@@ -19,12 +18,17 @@ import { h } from '../view.mjs';
 const every_ms = 500;
 const page_rows = 50;
 
-export default class ClusterPlace {
+// The router calls this with `new`, which returns the chosen place.
+export default function placeFor(app) {
+  return new URLSearchParams(location.search).has('experiment') ? new LeaderPlace(app) : new ClusterPlace(app);
+}
+
+class ClusterPlace {
   constructor(app) {
     Object.assign(this, { app, layout: 'of-list', query: new URLSearchParams(location.search), changes: new Changes() });
     this.state = new ClusterState(app, {
       every_ms,
-      query: () => [...(this.tally ? [['topic', this.tally.topic]] : this.query), ['limit', page_rows]],
+      query: () => [...this.query, ['limit', page_rows]],
       received: ({ partitions }) => this.changes.take(partitions.shown, Date.now()),
     });
     this.refresh = this.state.refresh;
@@ -32,9 +36,7 @@ export default class ClusterPlace {
       this.timeline?.seek();
       return this.refresh.now();
     });
-    const customers = this.customers = new Customers(app);
-    this.guide = new Guide({ script, state: this.state, observe: () => ({ customers, tally: customers.tally }),
-                             onLeave: () => app.try(() => customers.stop()) });
+    this.customers = new Customers(app);
     this.chart = new Chart(app, clusterChart);
     this.ready = this.refresh.now();
   }
@@ -42,12 +44,6 @@ export default class ClusterPlace {
   get title() { return t('Cluster'); }
   get cluster() { return this.state.cluster; }
   get isStale() { return Boolean(this.state.failure); }
-
-  // The customers, if the current round of the experiment started them.
-  get tally() {
-    const { tally } = this.customers;
-    return this.guide.isRunning && tally?.topic === this.guide.progress.notes.topic ? tally : null;
-  }
 
   close() {
     this.state.close();
@@ -73,21 +69,19 @@ export default class ClusterPlace {
   }
 
   view() {
-    const { cluster, app, state, guide } = this;
+    const { cluster, app, state } = this;
     const { layouts } = state;
-    const hasGuide = this.query.has('experiment') || state.layout === 'two-brokers' || layouts.current === 'single';
-    const link = h('a', { class: 'aside', href: '/experiments' }, t('All experiments'));
+    const hasExperiment = state.layout === 'two-brokers' || layouts.current === 'single';
     if (layouts.wanted) {
       this.timeline?.close();
       this.timeline = undefined;
       return app.waiting(t('Starting the brokers …'));
     }
     if (!state.isLoaded) return app.waiting(t('Loading the cluster …'));
-    if (!cluster) return hasGuide && h('main', { class: 'list-place' }, guide.view(link));
+    if (!cluster) return undefined;
     this.orders.cluster = cluster;
     if (app.console.live) this.news ??= new News(app);
     const nodes = nodesOf(cluster, this.query.has('internal'));
-    if (guide.isRunning) return this.experimentView(nodes);
     if (app.console.live) this.timeline ??= new LiveTimeline(app);
     const quorum = quorumOf(this.isStale ? { ...cluster, quorum: null } : cluster, nodes);
     const canOrder = state.canControl;
@@ -96,7 +90,8 @@ export default class ClusterPlace {
     return h('main', { class: `list-place cluster-place ${this.isStale ? 'stale' : ''}` },
       this.heading(nodes),
       layouts.view(),
-      hasGuide && guide.view(link),
+      hasExperiment && h('p', { class: 'to-experiment' },
+        h('a', { href: '/cluster?experiment' }, `${t('Experiment: what is lost when the leader dies?')} →`)),
       nodesView(state, nodes, { quorum, timeline: this.timeline, orders: canOrder && this.orders,
                                   flows: [...this.customers.flows, ...others] }),
       h('div', { class: 'activity' }, this.customers.view(brokers, canOrder && this.orders), this.news?.view(this.timeline?.steps)),
@@ -111,25 +106,12 @@ export default class ClusterPlace {
         h('p', { class: 'soft after' }, withCode(t('`./lab cluster 3` starts three nodes that this page can kill, pause and cut off.'))));
   }
 
-  // The guide has the only controls, so the replicas' logs fit on the screen.
-  experimentView(nodes) {
-    const { tally } = this;
-    const brokers = nodes.filter(({ roles }) => roles !== 'controller');
-    const partitions = this.cluster.partitions.shown.filter(({ topic }) => topic === tally?.topic);
-    return h('main', { class: `list-place cluster-place ${this.isStale ? 'stale' : ''}` },
-      this.heading(nodes),
-      this.customers.isLoaded && this.guide.view(),
-      tally && this.customers.guidedView(brokers, tally, this.news?.traffic.rejectedIn(tally.topic)),
-      partitions.length > 0 && h('div', { class: 'columns', style: { '--nodes': brokers.length } },
-        replicaTable(partitions, brokers, this.changes)));
-  }
-
   heading(nodes) {
     const { cluster_id: id } = this.cluster;
     const { text, isBad } = this.isStale
       ? { isBad: true, text: `✕ ${t('Out of date: this is the cluster at {}', clock(this.state.time).slice(0, 8))}` }
       : healthOf(this.cluster, nodes, this.query.has('internal'));
-    return h('h1', null, this.title, h('small', null, plural('{} node', '{} nodes', nodes.length), ' · ',
+    return h('h1', null, this.title, h('small', null, plural('{} node', '{} nodes', this.state.nodes.length), ' · ',
       h('span', { class: isBad ? 'bad' : '' }, text)), id && h('small', { class: 'aside', translate: 'no' }, `id ${id}`));
   }
 

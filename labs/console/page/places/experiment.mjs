@@ -4,6 +4,7 @@ import { ClusterState } from '../cluster/cluster_state.mjs';
 import { groupPicture, legend } from '../experiments/group_picture.mjs';
 import { script } from '../experiments/group_rounds.mjs';
 import { Guide } from '../experiments/guide.mjs';
+import { guideView } from '../experiments/guide_view.mjs';
 import { t } from '../labels.mjs';
 import { groupOf } from '../model/group_experiment.mjs';
 import { Refresh } from '../refresh.mjs';
@@ -48,6 +49,7 @@ export default class ExperimentPlace {
       script,
       state: this.state,
       observe: () => ({ run: this.run, execute: this.command }),
+      capture: ({ run }) => run,
       onLeave: () => this.run && this.execute('finish', {}),
     });
     this.refresh = new Refresh(app, () => this.update(() => get('/api/experiment')), every_ms);
@@ -85,9 +87,13 @@ export default class ExperimentPlace {
   /** @type {import('../experiments/group_picture.mjs').Button} */
   button = (title, command, body) => h('button', { class: 'plain', onclick: () => this.execute(command, body) }, title);
 
-  // The run, if the current round started it.
-  get guidedRun() {
-    return this.run?.started_ms === this.guide.progress.notes.started_ms ? this.run : null;
+  // A round shows only the run that it has started.
+  /** @returns {Run | null | undefined} */
+  get shownRun() {
+    const { guide, run } = this;
+    return (
+      guide.finding?.moment ?? (!guide.isRunning || run?.started_ms === guide.progress.notes.started_ms ? run : null)
+    );
   }
 
   controls() {
@@ -134,11 +140,16 @@ export default class ExperimentPlace {
     ];
   }
 
+  playground() {
+    const run = this.shownRun;
+    const isFree = !this.guide.isRunning && !this.app.console.read_only;
+    return [isFree && this.controls(), run && this.picture(run, isFree)];
+  }
+
   view() {
     const { app, guide } = this;
     if (this.run === undefined || !this.state.isLoaded) return app.waiting(t('Loading the experiment …'));
-    const isFree = !guide.isRunning && !app.console.read_only;
-    const run = guide.isRunning ? this.guidedRun : this.run;
+    const run = this.shownRun;
     const topic = (/** @type {string} */ name) => h('a', { href: path('t', name), translate: 'no' }, name);
     return h(
       'main',
@@ -160,9 +171,7 @@ export default class ExperimentPlace {
             '.',
           ),
       ),
-      guide.view(h('a', { class: 'aside', href: '/experiments' }, t('All experiments'))),
-      isFree && this.controls(),
-      run && this.picture(run, isFree),
+      guideView(guide, () => this.playground()),
     );
   }
 }

@@ -4,12 +4,13 @@ import { path, send } from '../api.mjs';
 import { ClusterState } from '../cluster/cluster_state.mjs';
 import { script as delivery } from '../experiments/delivery_rounds.mjs';
 import { Guide } from '../experiments/guide.mjs';
+import { guideView } from '../experiments/guide_view.mjs';
 import { hour_ms, nextNumber, valuesOf } from '../experiments/log_actions.mjs';
 import { script as partitions } from '../experiments/partition_rounds.mjs';
 import { script as retention } from '../experiments/removal_rounds.mjs';
+import { commandFor, LastCommand } from '../experiments/terminal.mjs';
 import { t, withCode } from '../labels.mjs';
 import { LiveLog, topicNames } from '../live_log.mjs';
-import { copyable } from '../parts/copyable.mjs';
 import { logPicture } from '../parts/log_picture.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
@@ -34,8 +35,6 @@ export default class LogExperimentPlace {
   shipments = new LiveLog();
   /** @type {number | undefined} for new topics; undefined while the broker's state is unknown */
   next;
-  typed = { key: 'ann', value: 'eggs' };
-  pointed = 0; // the button whose command is shown
   /** @type {Promise<unknown>} */
   queue = Promise.resolve();
 
@@ -46,15 +45,20 @@ export default class LogExperimentPlace {
   constructor(app, [name]) {
     this.app = app;
     this.script = scripts[name];
+    this.typed = this.script().typed;
+    this.terminal = new LastCommand(app);
     this.state = new ClusterState(app);
     /** @type {Guide} */
     this.guide = new Guide({
       script: this.script,
       state: this.state,
-      observe: () => ({ next: this.next, log: this.orders.log, shipped: this.shipments.log }),
+      observe: () => ({ next: this.next, log: this.orders.log, shipped: this.shipments.log, perform: this.perform }),
+      capture: ({ log, shipped }) => ({ log, shipped }),
       isBlind: () => this.next === undefined,
       refresh: () => app.try(() => this.look(), this.refresh),
-      onLeave: () => this.guide.save({ notes: {} }),
+      onAct: () => this.terminal.clear(),
+      onFinish: () => this.play(this.script().playground),
+      onLeave: () => this.terminal.clear(),
     });
     this.refresh = new Refresh(app, () => this.look(), every_ms);
     this.ready = Promise.all([this.refresh.now(), this.state.refresh.now()]);
@@ -96,6 +100,20 @@ export default class LogExperimentPlace {
     }
   }
 
+  /** @type {Scene['perform']} */
+  perform = async ({ terminal, act }) => {
+    const { scene } = this;
+    const command = commandFor(this.state, (shell) => terminal(scene, shell));
+    const notes = await act(scene);
+    this.terminal.command = command;
+    return notes;
+  };
+
+  /** @param {Action} action of a free button */
+  async play(action) {
+    this.guide.note((await this.perform(action)) ?? {});
+  }
+
   get ownLog() {
     const { log, topic_id: id } = this.scene;
     return log && log.topic_id === id ? log : undefined;
@@ -120,19 +138,9 @@ export default class LogExperimentPlace {
       return h('label', { key: name }, `${title} `, h('input', { size: 8, value: this.typed[name], oninput }));
     };
     /** @type {(button: [string, Action], index: number) => unknown} */
-    const button = ([title, { act }], index) => {
-      const point = () => {
-        this.pointed = index;
-        this.app.redraw();
-      };
-      const onclick = () =>
-        guide.taken || guide.take({ words: '', act: async () => guide.note((await act(this.scene)) ?? {}) });
-      const state = { 'aria-disabled': `${Boolean(guide.taken)}` };
-      return h(
-        'button',
-        { key: index, class: 'plain', ...state, onclick, onfocus: point, onpointerenter: point },
-        title,
-      );
+    const button = ([title, action], index) => {
+      const onclick = () => guide.taken || guide.take({ words: '', act: () => this.play(action) });
+      return h('button', { key: index, class: 'plain', 'aria-disabled': `${Boolean(guide.taken)}`, onclick }, title);
     };
     return h(
       'div',
@@ -142,10 +150,10 @@ export default class LogExperimentPlace {
     );
   }
 
-  /** @param {import('../model/log_cells.mjs').Log} log */
-  picture(log) {
+  /** @param {Pick<Scene, 'log' | 'shipped'>} logs */
+  picture({ log, shipped }) {
     const { cleansUp } = this.script();
-    const { shipped, consumers } = this.scene;
+    const { consumers } = this.scene;
     /** @type {(partition: number) => import('../parts/log_picture.mjs').Mark[]} */
     const marks = (partition) =>
       Object.entries(consumers).flatMap(
@@ -186,57 +194,32 @@ export default class LogExperimentPlace {
     ];
   }
 
-  /** @type {(button: string, command: string) => unknown} */
-  inTerminal(button, command) {
-    const preparation =
-      this.app.console.labs === false
-        ? t("`$BOOTSTRAP` is a broker's address.")
-        : t('Prepare your shell with `eval "$(./lab env)"`.');
-    return h(
-      'section',
-      { key: 'terminal', class: 'in-terminal', 'aria-label': t('The same in a terminal') },
-      h(
-        'p',
-        null,
-        command
-          ? [t('If you prefer a terminal, this does the same as "{}".', button), ' ', withCode(preparation)]
-          : t('"{}" sends no request.', button),
-      ),
-      command && copyable(command),
-    );
-  }
-
-  terminal() {
-    const { guide, scene, buttons } = this;
-    if (this.next === undefined || guide.taken || this.app.console.read_only) return undefined;
-    if (!guide.isRunning) {
-      const [title, { terminal }] = buttons[this.pointed] ?? buttons[0];
-      return this.inTerminal(title, terminal(scene));
-    }
-    const { button, terminal } = guide.stage ?? {};
-    return button && terminal && (scene.stage === 0 || this.ownLog) && this.inTerminal(button(scene), terminal(scene));
-  }
-
-  view() {
-    const { app, guide, ownLog: log } = this;
-    if (!this.state.isLoaded) return app.waiting(t('Loading the experiment …'));
-    return h(
-      'main',
-      { class: 'list-place log-place' },
-      h('h1', null, this.title),
-      guide.view(h('a', { class: 'aside', href: '/experiments' }, t('All experiments'))),
+  playground() {
+    const { app, guide } = this;
+    const logs = guide.finding?.moment ?? (this.ownLog && this.scene);
+    return [
       !guide.isRunning && !app.console.read_only && this.next !== undefined && this.controls(),
-      log && this.picture(log),
-      log &&
+      logs && this.picture(logs),
+      this.terminal.view(),
+      logs &&
         this.script().cleansUp &&
         h(
           'p',
-          { key: 'switch', class: 'soft' },
+          { key: 'switch', class: 'soft cleanup' },
           t(
             'Apache Kafka checks retention every five minutes, and compaction every 15 seconds. While this page is open, it asks the broker for both checks at once, for this topic alone. Only kraftlab allows that.',
           ),
         ),
-      this.terminal(),
+    ];
+  }
+
+  view() {
+    if (!this.state.isLoaded) return this.app.waiting(t('Loading the experiment …'));
+    return h(
+      'main',
+      { class: 'list-place log-place' },
+      h('h1', null, this.title),
+      guideView(this.guide, () => this.playground()),
     );
   }
 }

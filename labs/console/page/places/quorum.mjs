@@ -1,7 +1,9 @@
-// The experiment with the quorum: /quorum. The guide has the only buttons that act on the nodes.
+// The experiment with the quorum: /quorum. During the rounds, the guide has the only buttons that act on the nodes.
 import { get } from '../api.mjs';
 import { ClusterState } from '../cluster/cluster_state.mjs';
+import { Orders } from '../cluster/orders.mjs';
 import { Guide } from '../experiments/guide.mjs';
+import { guideView } from '../experiments/guide_view.mjs';
 import { script } from '../experiments/quorum_rounds.mjs';
 import { isContainer, perform } from '../experiments/requirements.mjs';
 import { t, withCode } from '../labels.mjs';
@@ -34,8 +36,13 @@ export default class QuorumPlace {
       observe: () => ({ now: this.now, steps: this.timeline.shown }),
       onAct: () => this.timeline.seek(),
       refresh: () => this.timeline.refresh.now(),
-      onResult: (round, scene) => this.timeline.seek(round.focus(scene)),
+      capture: (scene) => this.seekResult(scene),
       onLeave: () => this.restore(),
+    });
+    this.timeline.cursor = this.guide.progress.notes.finding?.moment ?? null;
+    this.orders = new Orders(app, () => {
+      this.timeline.seek();
+      return this.state.refresh.now();
     });
     this.statusRefresh = new Refresh(app, () => this.loadStatus());
     this.ready = Promise.all([this.timeline.ready, this.state.refresh.now()]).then(() => {
@@ -61,6 +68,44 @@ export default class QuorumPlace {
   get now() {
     const { now, clock_us: clock } = this.timeline;
     return now && this.state.present(withNodes(now, []), clock);
+  }
+
+  /**
+   * Moves the cursor to the step that a result is about, and returns that step's time.
+   * @param {import('../experiments/quorum_rounds.mjs').Scene} scene
+   */
+  seekResult(scene) {
+    const { guide, timeline } = this;
+    const { focus } = /** @type {import('../experiments/quorum_rounds.mjs').Round} */ (guide.round);
+    timeline.seek((guide.isAtAnswer && focus(scene)) || scene.steps.findLast(({ kind }) => kind === 'lead'));
+    return timeline.cursor;
+  }
+
+  // The task asks for a node that is a follower when the task begins.
+  /** @param {Picture} now */
+  chooseWanted(now) {
+    const { isFinished, notes } = this.guide.progress;
+    const leader = leaderOf(now);
+    if (isFinished && !notes.wanted && leader)
+      this.guide.note({ wanted: now.voters.findLast((id) => id !== leader.id) });
+  }
+
+  taskControls() {
+    const { state } = this;
+    /** @type {(id: number, controls: unknown) => unknown} */
+    const row = (id, controls) =>
+      h(
+        'div',
+        { key: id, class: 'tools', role: 'group', 'aria-label': t('Node {}', id) },
+        h('b', null, t('node {}', id)),
+        controls,
+      );
+    if (state.canControl && state.cluster) {
+      return nodesOf(state.cluster, true).map((node) => row(node.id, this.orders.ofNode(node, false)));
+    }
+    return state.nodes
+      .filter(isContainer)
+      .map(({ id, host, isReady }) => row(id, copyable(`docker ${isReady ? 'kill' : 'start'} ${host}`)));
   }
 
   // A controller that is alive. The round's first leader is the most instructive one, even when it is cut off.
@@ -171,12 +216,12 @@ export default class QuorumPlace {
     if (state.layouts.wanted) return app.waiting(t('Starting the nodes …'));
     if (now === undefined || !state.isLoaded) return app.waiting(t('Loading the quorum …'));
     timeline.from_us = guide.isRunning ? (guide.progress.notes.from_us ?? Infinity) : 0;
-    const link = app.console.labs && h('a', { class: 'aside', href: '/notes/quorum.md' }, t('Read about the quorum'));
+    if (now) this.chooseWanted(now);
     return h(
       'main',
       { class: 'list-place quorum-place' },
       now || guide.obstacle
-        ? guide.view(link)
+        ? guideView(guide, () => guide.progress.isFinished && this.taskControls())
         : h(
             'p',
             { class: 'empty' },

@@ -1,0 +1,118 @@
+// The page of the experiment "A leader dies": /cluster?experiment. It shows only the customers' topic.
+import { ClusterState } from '../cluster/cluster_state.mjs';
+import { Customers } from '../cluster/customers.mjs';
+import { News } from '../cluster/news.mjs';
+import { Orders } from '../cluster/orders.mjs';
+import { replicaTable } from '../cluster/replicas.mjs';
+import { t } from '../labels.mjs';
+import { Changes, nodesOf } from '../model/cluster.mjs';
+import { h } from '../view.mjs';
+import { Guide } from './guide.mjs';
+import { guideView, quietStepView } from './guide_view.mjs';
+import { isOwn, script } from './leader_rounds.mjs';
+import { differenceFrom, orderStep } from './requirements.mjs';
+
+const every_ms = 500;
+const matches_max = 50; // other topics' names may contain that of the customers' topic
+
+export class LeaderPlace {
+  layout = 'of-list';
+  changes = new Changes();
+  /** @type {News | undefined} */
+  news;
+
+  /** @param {import('../place.mjs').App} app */
+  constructor(app) {
+    this.app = app;
+    const customers = new Customers(app);
+    this.customers = customers;
+    this.state = new ClusterState(app, {
+      every_ms,
+      query: () => (customers.tally ? Object.entries({ topic: customers.tally.topic, limit: `${matches_max}` }) : []),
+      received: ({ partitions }) => this.changes.take(partitions.shown, Date.now()),
+    });
+    this.orders = new Orders(app, () => this.state.refresh.now());
+    this.guide = new Guide({
+      script,
+      state: this.state,
+      observe: () => ({ customers, tally: customers.tally, partition: this.partition }),
+      capture: () => ({ ...this.present, flows: customers.flows.map((flow) => ({ ...flow, isMoving: false })) }),
+      onFinish: () => Object.assign(customers.wanted, { acks: '1', idempotent: false }),
+      onLeave: () => app.try(() => customers.stop()),
+    });
+    this.ready = this.state.refresh.now();
+  }
+
+  get title() {
+    return t('A leader dies');
+  }
+
+  close() {
+    this.state.close();
+    this.customers.close();
+    this.news?.close();
+  }
+
+  get partition() {
+    return this.state.cluster?.partitions.shown.find(({ topic }) => topic === this.customers.tally?.topic);
+  }
+
+  // Everything that the picture shows.
+  get present() {
+    const { cluster } = this.state;
+    const { tally, flows } = this.customers;
+    return {
+      tally,
+      flows,
+      partition: this.partition,
+      brokers: cluster ? nodesOf(cluster, false).filter(({ roles }) => roles !== 'controller') : [],
+      rejected: tally ? this.news?.traffic.rejectedIn(tally.topic) : 0,
+    };
+  }
+
+  /** @param {LeaderPlace['present']} moment */
+  replicas({ partition, brokers }) {
+    return (
+      partition &&
+      h(
+        'div',
+        { class: 'columns', style: { '--nodes': brokers.length } },
+        replicaTable([partition], brokers, this.changes),
+      )
+    );
+  }
+
+  roundPicture() {
+    const { guide } = this;
+    const moment = guide.finding?.moment ?? this.present;
+    const { tally, brokers, flows, rejected } = moment;
+    if (!tally || tally.topic !== guide.progress.notes.topic) return undefined;
+    return [this.customers.guidedView(brokers, tally, flows, rejected), this.replicas(moment)];
+  }
+
+  taskControls() {
+    const { state, present } = this;
+    const tally = isOwn(present.tally) ? present.tally : null;
+    const difference = differenceFrom(state, {});
+    return [
+      this.customers.view(present.brokers, state.canControl && this.orders, { tally, isQuiet: true }),
+      tally && this.replicas(present),
+      difference && quietStepView(this.guide, orderStep(state, { name: 'restore' }, difference)),
+    ];
+  }
+
+  view() {
+    const { app, state, guide } = this;
+    if (state.layouts.wanted) return app.waiting(t('Starting the brokers …'));
+    if (!state.isLoaded || !this.customers.isLoaded) return app.waiting(t('Loading the experiment …'));
+    if (app.console.live) this.news ??= new News(app);
+    return h(
+      'main',
+      { class: `list-place cluster-place ${state.failure && !guide.finding ? 'stale' : ''}` },
+      h('h1', null, this.title),
+      guideView(guide, () =>
+        guide.progress.isFinished ? this.taskControls() : guide.isRunning && this.roundPicture(),
+      ),
+    );
+  }
+}
