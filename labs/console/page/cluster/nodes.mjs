@@ -74,6 +74,20 @@ function brokerView(node, cluster, flows) {
   );
 }
 
+// Outside ./lab cluster, only the quorum names a controller that is no broker.
+/** @type {(node: import('../model/node_states.mjs').NodeState) => unknown} */
+const controllerView = ({ isReady, host, port }) =>
+  h(
+    'div',
+    { class: 'broker' },
+    h(
+      'p',
+      null,
+      isReady ? t('✓ running') : h('span', { class: 'bad' }, t('! no response')),
+      host && h('span', { class: 'soft' }, ` · ${host}:${port}`),
+    ),
+  );
+
 /** @type {(state: import('./cluster_state.mjs').ClusterState, nodes: ClusterNode[], parts: Parts) => unknown} */
 export function nodesView(state, nodes, { quorum, timeline, orders, flows }) {
   const cluster = /** @type {Cluster} */ (state.cluster);
@@ -84,12 +98,11 @@ export function nodesView(state, nodes, { quorum, timeline, orders, flows }) {
     : state.present(withNodes(timeline?.now ?? describedPicture(cluster, quorum), ids), timeline?.clock_us);
   const aside = (/** @type {number} */ id) => {
     const node = nodes.find((each) => each.id === id);
-    return (
-      node && [
-        brokerView(node, cluster, flows),
-        orders && h('div', { class: 'orders' }, orders.ofNode(node, nodes.length === 1)),
-      ]
-    );
+    if (!node) return state.nodes.filter((each) => each.id === id).map(controllerView);
+    return [
+      brokerView(node, cluster, flows),
+      orders && h('div', { class: 'orders' }, orders.ofNode(node, nodes.length === 1)),
+    ];
   };
   const { sentence, next, isBad } = quorum;
   return h(
