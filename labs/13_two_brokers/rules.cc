@@ -53,7 +53,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 2);
+  return data_of(seed, 3);
 }
 
 SteppedTopic payments(const Model& model) {
@@ -265,13 +265,15 @@ Finding nothing_acknowledged_dies(const Model& model) {
          death_line(model),
          {as_found(record)}},
         true);
-    const auto lost = std::ranges::count_if(acknowledged, [&](const Record& one) {
-      return one.handled_us <= kill->time_us && is_alone(one);
-    });
-    if (lost > 0) {
+    std::vector<Record> lost = acknowledged;
+    std::erase_if(lost,
+                  [&](const Record& one) { return one.handled_us > kill->time_us || !is_alone(one); });
+    if (!lost.empty()) {
       finding.headline =
           plural("{} acknowledged payment had only one copy when the leader died",
-                 "{} acknowledged payments had only one copy when the leader died", lost);
+                 "{} acknowledged payments had only one copy when the leader died", lost.size());
+      finding.records.resize(lost.size());
+      std::ranges::transform(lost, finding.records.begin(), as_found);
     }
     return finding;
   }
@@ -313,8 +315,10 @@ Finding all_arrive_at_last(const Model& model) {
   return model.end && !finding.final && waits_for_cluster(model) ? not_reached(expected) : finding;
 }
 
-Finding prediction_is_right(const Model& model) {
-  const Message expected = msg("the right answer to {}", question_name);
+Finding prediction_is_made(const Model& model) {
+  const bool must_be_correct = model.run.lab_version < 3;  // later versions explain a wrong answer
+  const Message expected = must_be_correct ? msg("the right answer to {}", question_name)
+                                           : msg("yes or no as the answer to {}", question_name);
   const auto refused = sent_to_survivor(model);
   if (!refused || !lacked_replicas(*refused)) {
     return not_reached(expected);
@@ -328,14 +332,16 @@ Finding prediction_is_right(const Model& model) {
   if (answer == "no") {
     return pass_with(expected, saw, *refused);
   }
-  Finding wrong = fail_with(
-      {expected, saw,
-       answer == "yes" ? msg("both replicas must be in sync. While one is down, the leader refuses "
-                             "payments, so "
-                             "none can be lost. To accept payments then, you need a third broker")
-                       : msg("in answers.txt, write yes or no after {}=", question_name),
-       death_line(model)},
-      true);
+  const Message why =
+      msg("both replicas must be in sync. While one is down, the leader refuses payments, so none "
+          "can be lost. To accept payments then, you need a third broker");
+  const Message advice =
+      answer == "yes" ? why : msg("in answers.txt, write yes or no after {}=", question_name);
+  Finding wrong = fail_with({expected, saw, advice, death_line(model)}, true);
+  if (answer == "yes" && !must_be_correct) {
+    wrong = pass_with(expected, saw, *refused);
+    wrong.advice = msg("you predicted that one broker alone accepts payments, but {}", why);
+  }
   wrong.question = question_name;
   return wrong;
 }
@@ -374,7 +380,7 @@ constexpr Rule lab_rules[] = {
      msgid("With two brokers you have a choice. Either one broker accepts payments alone,\n"
            "and its death can lose them. Or both are needed, and the death of one stops\n"
            "writing."),
-     prediction_is_right},
+     prediction_is_made},
     {"13.6", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 

@@ -245,8 +245,10 @@ TEST(Steps, AnInconclusiveRunChangesNothing) {
   EXPECT_EQ(states_after(steps_of_lab("04"), verdict, before), before);
 }
 
-Verdict verdict_with_answer(const std::string& run, const std::string& answer) {
+Verdict verdict_with_answer(const std::string& run, const std::string& answer,
+                            std::optional<int> version = std::nullopt) {
   History history = stored_run("13", run);
+  history.run.lab_version = version.value_or(history.run.lab_version);
   for (Deed& deed : history.deeds) {
     if (action_in<action::Answer>(deed)) {
       deed.text.replace(deed.text.rfind("no"), 2, answer);
@@ -258,14 +260,22 @@ Verdict verdict_with_answer(const std::string& run, const std::string& answer) {
 TEST(Predictions, AnAnswerMayBeQuoted) {
   EXPECT_EQ(verdict_with_answer("step_4", R"("No")").outcome, Outcome::Pass);
   EXPECT_EQ(verdict_with_answer("step_4", "'no'").outcome, Outcome::Pass);
-  EXPECT_EQ(verdict_with_answer("step_4", "'yes'").outcome, Outcome::Fail);
+  EXPECT_EQ(verdict_with_answer("step_4", "'maybe'").outcome, Outcome::Fail);
+}
+
+TEST(Predictions, AWrongOneIsExplainedAndFailsOnlyARunOfAnEarlierVersion) {
+  const Verdict wrong = verdict_with_answer("step_4", "yes");
+  EXPECT_EQ(wrong.outcome, Outcome::Pass);
+  EXPECT_TRUE(render(wrong, {}).contains("you predicted"));
+  EXPECT_FALSE(render(verdict_with_answer("step_4", "no"), {}).contains("you predicted"));
+  EXPECT_EQ(verdict_with_answer("step_4", "yes", 2).outcome, Outcome::Fail);
 }
 
 TEST(Predictions, TheProgramWorksOnlyIfEveryOtherRulePasses) {
-  const Verdict verdict = verdict_with_answer("step_4", "yes");
+  const Verdict verdict = verdict_with_answer("step_4", "maybe");
   EXPECT_TRUE(verdict.headline().english().starts_with("the program works"));
   EXPECT_EQ(only_wrong_answers(verdict), std::vector<std::string>{"writes_with_one_broker"});
-  EXPECT_TRUE(only_wrong_answers(verdict_with_answer("step_3", "yes")).empty());
+  EXPECT_TRUE(only_wrong_answers(verdict_with_answer("step_3", "maybe")).empty());
 }
 
 }  // namespace

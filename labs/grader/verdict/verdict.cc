@@ -62,6 +62,11 @@ void add_ending(std::string& out, const Style& style, const Verdict& verdict) {
            verdict.ending == Ending::DidNotCompile ? Message() : verdict.program);
 }
 
+// Why a prediction was wrong, in a lab that passes the program nevertheless.
+Message correction_in(const Finding& finding) {
+  return finding.outcome == Outcome::Pass && !finding.question.empty() ? finding.advice : Message();
+}
+
 std::string render_pass(const Verdict& verdict, const Style& style,
                         const std::vector<VerdictLine>& more) {
   constexpr size_t indent = 7;
@@ -74,6 +79,9 @@ std::string render_pass(const Verdict& verdict, const Style& style,
       out +=
           std::string(indent, ' ') + folded(style.words(finding.saw), style.columns, indent) + "\n";
     }
+  }
+  for (const Finding& finding : verdict.findings) {
+    add_line(out, style, msg("look at"), correction_in(finding));
   }
   add_line(out, style, msg("proved"), verbatim(style.words(verdict.proved)));
   add_ending(out, style, verdict);
@@ -203,6 +211,9 @@ std::string verdict_json(const Verdict& verdict, const Translation* words) {
                         {"records", records_of(finding)}});
     if (!finding.bytes.empty()) {
       findings.back()["bytes"] = text(finding.bytes);
+    }
+    if (const Message correction = correction_in(finding); !correction.empty()) {
+      findings.back()["correction"] = text(correction);
     }
     if (words != nullptr) {
       findings.back()["linked"] = {{"saw", linked(finding.saw, *words)},
