@@ -121,10 +121,12 @@ Finding topic_was_created(const Model& model) {
     return topic_was_not_requested(model, expected);
   }
   const auto error = static_cast<kafka::ErrorCode>(request->error);
-  const Message saw =
-      msg("frame {}: CreateTopics num_partitions = {}, replication_factor = {}, answered {}",
-          request->frame, request->partitions, request->replication_factor,
-          request->error == no_answer ? msg("nothing") : verbatim(kafka::name(error)));
+  Message saw = msg("frame {}: CreateTopics num_partitions = {}, replication_factor = {}",
+                    request->frame, request->partitions, request->replication_factor);
+  if (error != kafka::ErrorCode::None) {
+    saw = msg("{}, answered {}", saw,
+              request->error == no_answer ? msg("nothing") : verbatim(kafka::name(error)));
+  }
   const Topic* topic = model.topic(topic_name);
   if (topic == nullptr || !topic->created || request->partitions > 1) {
     return fail_with({expected, saw, advice_for_creation(error)}, topic != nullptr);

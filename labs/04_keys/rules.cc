@@ -202,7 +202,26 @@ Message advice_for_partition(const Model& model, const std::vector<Record>& stor
   }
   return msg(
       "clients do not all use the same hash. Let your client choose the partition, and look at its "
-      "setting `partitioner`: which value matches Java's hash?").as_lesson("java-hash");
+      "setting partitioner: which value matches Java's hash?").as_lesson("java-hash");
+}
+
+// The first orders of this customer: those that went astray, and those of the Java producer.
+std::vector<FoundRecord> orders_of_customer(const Model& model, const Record& astray) {
+  constexpr size_t each_max = 3;
+  std::vector<FoundRecord> own;
+  std::vector<FoundRecord> others;
+  for (const Record& record : model.log(orders_topic)) {
+    std::vector<FoundRecord>& found = record.by_program() ? own : others;
+    const bool is_shown = !record.by_program() || record.partition == astray.partition;
+    if (record.key == astray.key && is_shown && found.size() < each_max) {
+      found.push_back(as_found(record));
+    }
+  }
+  for (FoundRecord& record : others) {
+    record.frame = 0;  // the story must not mark the grader's request as the failure
+    own.push_back(std::move(record));
+  }
+  return own;
 }
 
 Finding partition_is_murmur2(const Model& model) {
@@ -227,7 +246,7 @@ Finding partition_is_murmur2(const Model& model) {
                 partition_of(*first->key, partition_count), wrong, Count(stored.size())),
        advice_for_partition(model, stored),
        {},
-       {as_found(*first)}},
+       orders_of_customer(model, *first)},
       true);
 }
 

@@ -37,7 +37,8 @@ std::vector<Dropout> dropouts_of(const Model& model) {
              program_name(model.run, record) == program_name(model.run, left);
     };
     if (left.rejoined != 0) {
-      all.push_back({left, msg("leaves the group and is back at frame {}", left.rejoined), true});
+      all.push_back(
+          {left, msg("leaves the group, and joins again later (frame {})", left.rejoined), true});
     } else if (left.arrived_us < stop_us && std::ranges::any_of(packed, is_finished_later)) {
       all.push_back({left, msg("leaves the group while it packs the slow parcel"), true});
     }
@@ -48,6 +49,25 @@ std::vector<Dropout> dropouts_of(const Model& model) {
                    kafka::name(static_cast<kafka::ErrorCode>(fact.error)), fact.request)});
   }
   return all;
+}
+
+// The last slow parcel that the member had fetched before it dropped out, if any.
+std::vector<FoundRecord> slow_parcel_before(const Model& model, const Dropout& dropout) {
+  auto slow = model.log(parcels_topic);
+  std::erase_if(slow, [](const Record& record) { return !is_slow_parcel(record); });
+  std::vector<FoundRecord> found;
+  for (const Fetch& fetch : model.fetches_from(parcels_topic)) {
+    if (fetch.client_id != dropout.client_id || fetch.frame > dropout.frame) {
+      continue;
+    }
+    for (const Record& parcel : slow) {
+      if (parcel.partition == fetch.partition && fetch.delivered(parcel.offset)) {
+        found = {as_found(parcel)};
+        found.front().frame = 0;  // the story must not mark the grader's request as the failure
+      }
+    }
+  }
+  return found;
 }
 
 // The times of the member's last heartbeats before it dropped out, the latest first.
@@ -133,6 +153,7 @@ Finding nobody_is_evicted(const Model& model) {
   const Dropout& first = *std::ranges::min_element(dropouts, {}, &Dropout::arrived_us);
   Finding finding =
       fail_with({expected, msg("frame {}: {} {}", first.frame, first.client_id, first.how)}, true);
+  finding.records = slow_parcel_before(model, first);
   const auto joins = joins_of(model);
   const auto join = std::ranges::find(joins, first.client_id, &Join::client_id);
   if (first.error == static_cast<int16_t>(kafka::ErrorCode::FencedInstanceId)) {

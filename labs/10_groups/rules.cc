@@ -176,8 +176,9 @@ Finding one_group(const Model& model) {
     if (first && join.group != first->group) {
       return fail_with(
           {expected,
-           msg("frame {}: {} joins {}; frame {}: {} joins {}", first->frame, first->client_id,
-               shown(first->group), join.frame, join.client_id, shown(join.group)),
+           msg("frame {}: {} joins the group {}, but {} has joined {} (frame {})", join.frame,
+               join.client_id, shown(join.group), first->client_id, shown(first->group),
+               first->frame),
            msg("each group gets every parcel. The members of one group share them: use the same "
                "{} in all programs",
                terms::group_id).as_lesson("one-group"),

@@ -184,7 +184,7 @@ producer.flush()
 
 @pytest.mark.parametrize("lab, run, rule, saw", [
     ("01", MORE_PARTITIONS, "01.1", "num_partitions = 3"),
-    ("01", TWO_ATTEMPTS, "01.1", "num_partitions = 3, replication_factor = -1, answered NONE"),
+    ("01", TWO_ATTEMPTS, "01.1", "num_partitions = 3, replication_factor = -1"),
     ("01", "#!/bin/sh\nkafka-topics.sh --bootstrap-server $BOOTSTRAP --create --topic cities\n"
      + CONFLUENT.removeprefix("#!/bin/sh\n")
      + UNACKNOWLEDGED.replace("NAME", "'cities.txt'").replace("TOPIC", "'cities'"), "01.3",

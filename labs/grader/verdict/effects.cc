@@ -67,9 +67,9 @@ Finding too_early(const Model& model, const Commit& commit, const Record& input,
                        effect.topic),
        .saw = msg("frame {}: the commit of offset {} came before the broker had confirmed {}",
                   commit.frame, commit.offset, effect.value ? shown(*effect.value) : "null"),
-       .advice = msg("a crash at this moment loses the record. Set {}. Write, wait with {}, and "
-                     "then commit",
-                     terms::no_auto_commit, terms::flush)},
+       .advice = msg("a crash at this moment loses the record. Write, wait with {}, and only then "
+                     "commit. That order needs {}",
+                     terms::flush, terms::no_auto_commit)},
       true);
   if (attempts.empty() && !note_dropped_buffer(model, input, effect, finding)) {
     note_unsent_effect(model, effect, finding);
