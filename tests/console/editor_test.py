@@ -73,7 +73,9 @@ def test_from_lab_up_through_a_first_message_to_two_passed_labs(lab, page):
     expect(page.get_by_role("region", name="Conversation")).to_contain_text(re.compile("Produce hello.*Fetch hello"))
     expect(page.locator(".row.error")).to_have_count(0)
     page.go_back()
-    page.get_by_role("link", name="lab 01").click()
+    page.get_by_role("link", name="See the whole course").last.click()
+    page.get_by_role("link", name="Lab 01").click()
+    page.get_by_role("radio", name="Shell").check()
 
     article = page.get_by_role("article")
     button(page, "Whole text").click()
@@ -120,10 +122,6 @@ def test_from_lab_up_through_a_first_message_to_two_passed_labs(lab, page):
     type_file(page, SECOND)
     button(page, "Grade").click()
     expect(verdict(page)).to_contain_text("Passed: 6 of 6 rules")
-    expect(page.get_by_role("link", name="On the short path: Keys")).to_have_attribute("href", "/lab/04")
-    expect(done(page).locator("a.strong")).to_have_attribute("href", "/lab/03")
-    page.get_by_role("link", name="On the short path: Keys").click()
-    page.go_back()
     expect(done(page).locator("a.strong")).to_have_attribute("href", "/lab/04")
 
 

@@ -78,30 +78,31 @@ def marked_line(page, kind):
 def test_the_goal_comes_first_and_the_editor_opens_at_the_todo(course, page):
     begin(course, page, "01", "cpp")
     goal = region(page, "Goal")
-    expect(goal).to_contain_text("Goal. Create the topic cities")
+    expect(goal).to_contain_text(re.compile("A topic is a named place.*Goal. Create the topic cities", re.S))
     assert goal.bounding_box()["y"] < page.get_by_role("article").bounding_box()["y"]
     expect(page.get_by_role("article")).not_to_contain_text(re.compile("Goal\\.|Write the cities|What is graded"))
     expect(marked_line(page, "todo")).to_contain_text("TODO 1")
     expect(marked_line(page, "todo")).to_be_in_viewport()
     expect(button(page, "Go to step 1")).to_be_in_viewport()
     page.locator("select.language").select_option("bn")
-    expect(page.locator(".goal strong").first).to_have_text("লক্ষ্য।")
+    expect(page.locator(".goal strong").last).to_have_text("লক্ষ্য।")
 
 
 def test_the_picture_comes_with_the_result_and_makes_room_for_typing(course, page):
     stored_runs.restore(course.state, "13", "step_3")
     begin(course, page, "13")
     shown = region(page, "Picture of the run")
-    leader = shown.locator(".rail", has_text="leader, cut off")
+    leader = shown.get_by_role("group", name="is dead")
     expect(leader).to_be_in_viewport(ratio=0.99)
-    expect(shown.locator(".rail", has_text="follower, cut off")).to_be_in_viewport(ratio=0.99)
+    expect(shown.get_by_text("records of the leader")).to_be_in_viewport(ratio=0.99)
     expect(region(page, "Verdict")).to_be_in_viewport(ratio=0.9)
     picture(page, "two-logs")
     button(page, "Replay").click()
     shown.get_by_role("slider").press("Home")
     expect(leader).to_have_count(0)
+    region(page, "Verdict").get_by_text("Details").click()
     region(page, "Verdict").get_by_role("link", name="frame").first.click()
-    expect(leader).to_be_visible()
+    expect(shown.locator(".subject").first).to_contain_text("afternoon")
 
     assert page.locator(".under-editor").bounding_box()["height"] > 320
     page.locator(".CodeMirror").click()

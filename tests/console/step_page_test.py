@@ -106,7 +106,7 @@ def test_a_finished_step_shows_the_end_of_its_run_and_starting_over_removes_the_
     step.get_by_role("radio", name="No", exact=True).check()
     page.locator("button.grade").click()
     expect(step).to_contain_text("Step 1 is done")
-    expect(region(page, "Picture of the run")).to_contain_text(re.compile("high watermark [1-9]"))
+    expect(region(page, "Picture of the run")).to_contain_text(re.compile("At the end of the run.*morning payment"))
     button(page, "Step 2 .*").click()
     expect(region(page, "Verdict")).to_contain_text("Step 2 is about this problem")
     expect(button(page, "Back to step 1")).to_have_count(0)
@@ -185,13 +185,14 @@ def test_the_first_page_sends_its_suggestion_and_leads_on(console):
     page = console.page
     button(page, "Send").click()
     expect(page.get_by_role("list", name="Records").get_by_role("listitem")).to_have_text(["offset 7Hello, Kafka"])
-    expect(page.locator(".ways-on h2")).to_have_text(["Labs", "Experiments", "Notes"])
+    expect(page.locator(".strong")).to_have_text("Read the topic")
     expect(page.get_by_role("navigation").get_by_role("link")).to_have_text(
-        ["Labs", "Experiments", "Notes", "Wire", "Topics", "Groups", "Cluster"]
+        ["Course", "Notes", "Wire", "Topics", "Groups", "Cluster"]
     )
-    page.get_by_role("link", name="Choose an experiment").click()
+    page.get_by_role("link", name="See the whole course").click()
+    page.get_by_role("link", name="All experiments").click()
     expect(page.get_by_role("link", name="Consumer groups")).to_have_attribute("href", "/experiment")
-    press(page, button(page, "More ▾"))
+    press(page, button(page, "Experiments ▾"))
     expect(page.get_by_role("navigation").get_by_role("link", name="ACLs")).to_be_visible()
 
 
@@ -200,7 +201,8 @@ def test_without_the_labs_no_page_names_their_command(new_page, node):
     with Console("--bootstrap", node.bootstrap, *PAGE) as console:
         page = new_page()
         for address, words in (
-            ("/start", "Experiments"),
+            ("/start", "Send a first message"),
+            ("/course", "All experiments"),
             ("/", "Nothing is recorded"),
             ("/cluster", "Cluster"),
             ("/experiments", "It needs compose/three-controllers/docker-compose.yml"),

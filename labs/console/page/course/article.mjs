@@ -131,17 +131,15 @@ function foldDetails(body) {
 }
 
 // The goal begins with a bold label, such as "Goal.", in any language. It ends at a diagram or a heading.
+// The text above it stays above it, because that text defines the goal's words.
 /** @param {HTMLElement} body */
 function takeGoal(body) {
   const isLabeled = (/** @type {Element} */ { innerHTML }) => /^<strong>\p{L}[\p{L}\p{M}]*\p{P}<\//u.test(innerHTML);
   const introduction = [...body.querySelectorAll(':scope > :not(h2, h2 ~ *)')];
-  const goal = [];
-  for (const block of introduction) {
-    if (goal.length === 0 && !isLabeled(block)) continue;
-    if (block.querySelector('img') || isDrawing(block)) break;
-    goal.push(body.removeChild(block));
-  }
-  return goal;
+  const first = introduction.findIndex(isLabeled);
+  if (first < 0) return [];
+  const end = introduction.findIndex((block, at) => at > first && (block.querySelector('img') || isDrawing(block)));
+  return introduction.slice(0, end < 0 ? undefined : end).map((block) => body.removeChild(block));
 }
 
 /**

@@ -1,11 +1,11 @@
 // A run's result below the editor. It leaves out what the step and the editor show already.
 import { t } from '../labels.mjs';
-import { hasFailed, programFacts, reasons, verdict } from '../parts/verdict.mjs';
-import { showsSomething } from '../parts/state_panel.mjs';
+import { hasFailed, programFacts, verdict } from '../parts/verdict.mjs';
 import { h } from '../view.mjs';
+import { findingView } from './finding_view.mjs';
 import { folding } from './folding.mjs';
-import { headline, readingFor } from './result.mjs';
-import { atEnd, runPicture } from './run_picture.mjs';
+import { headline, readingFor, stepAfter } from './result.mjs';
+import { runPicture, showsSomething } from './run_picture.mjs';
 import { capitalized } from './words.mjs';
 
 /** @typedef {import('./types.mjs').Lab} Lab */
@@ -36,15 +36,20 @@ const foldedReasons = (key, summary, player, lab) =>
     { key, class: 'folded-reasons' },
     false,
     h('summary', null, summary),
-    reasons(findingOf(player), player, player.run.verdict.run === lab.lesson_run),
+    findingView(findingOf(player), player, { hidesFix: player.run.verdict.run === lab.lesson_run }),
   );
 
 /** @type {(player: any) => any} */
 const findingOf = ({ run, rule }) => run.findings.find((/** @type {{ rule: string }} */ each) => each.rule === rule);
 
-/** @type {(player: any, ...more: unknown[]) => unknown} */
-const runView = ({ run, beats }, ...more) =>
-  headline('', [t('Your run'), beats.length > 0 && h('small', null, run.when(beats.at(-1).settled, true))], more);
+// The first rule that fails belongs to a later step, so the result leads with what the current step lacks.
+/** @type {(lab: Lab, player: any) => unknown} */
+const unfinishedView = (lab, player) =>
+  headline(
+    '→',
+    t('Step {} is not done yet. Its checks say what is missing.', lab.steps_done + 1),
+    foldedReasons(player.run.verdict.run, t('What the run shows about a later step'), player, lab),
+  );
 
 /** @type {(place: LabPlace, lab: Lab, player: any) => unknown} */
 function verdictView(place, lab, player) {
@@ -60,15 +65,16 @@ function verdictView(place, lab, player) {
       isRuleReached && foldedReasons(judged.run, t('What the grader expected'), player, lab),
     );
   }
-  if (kind === 'finished') return runView(player);
-  if (kind === 'later-step') return runView(player, foldedReasons(judged.run, lab.earlier_step_first, player, lab));
+  if (kind === 'finished') return headline('', t('Your run'));
+  if (kind === 'later-step') return unfinishedView(lab, player);
   const link = errorLink(place, judged);
   const facts = [programFacts(judged, !link), link && h('p', { class: 'happened' }, link)];
   if (kind === 'next-step') {
-    const words = t('Step {} is about this problem: {}.', lab.step_runs[judged.run] + 1, finding.headline);
-    return headline('→', words, facts, reasons(finding, player, hidesFix));
+    const words = t('Step {} is about this problem: {}.', stepAfter(lab, judged.run), finding.headline);
+    return headline('→', words, facts, findingView(finding, player, { hidesFix, isTask: true }));
   }
-  return verdict(player, { isEnglish: lab.language === 'en', isBrief: true, hidesFix, facts });
+  const explain = () => findingView(finding, player, { hidesFix });
+  return verdict(player, { isEnglish: lab.language === 'en', isBrief: true, facts, explain });
 }
 
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
@@ -111,7 +117,7 @@ export function briefResult(place, lab) {
           ? failureView(place, own.trial)
           : result.undecided(own, id),
     ),
-    hasPicture && runPicture(kind === 'finished' && !isReplaying ? atEnd(player) : player, isReplaying),
+    hasPicture && runPicture(player, hasReasons ? findingOf(player) : undefined, isReplaying),
     !result.requested &&
       h(
         'div',

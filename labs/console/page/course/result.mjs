@@ -42,15 +42,20 @@ export function readingFor({ id, texts, reading }, rule) {
   return text && h('a', { href: text.address }, t('Read {}', name));
 }
 
+// The step that follows the one which this run completed. A run that repaired a step leads to the first open one.
+/** @type {(lab: Lab, run: string) => number} */
+export const stepAfter = (lab, run) => Math.max(lab.step_runs[run], run === lab.runs[0]?.id ? lab.steps_done : 0) + 1;
+
 /** @type {(lab: Lab, player: any) => unknown} */
 function verdictOfStep(lab, player) {
   const { run } = player.run.verdict;
   const stepDone = lab.wrong_answers.length > 0 && run === lab.runs[0]?.id ? 0 : lab.step_runs[run];
   const isOfLaterStep = run === lab.runs[0]?.id && lab.earlier_step_first !== '';
   const hidesFix = run === lab.lesson_run;
+  const nextStep = stepAfter(lab, run);
   return [
     isOfLaterStep && h('p', { class: 'note' }, lab.earlier_step_first),
-    verdict(player, { isEnglish: lab.language === 'en', stepDone, isOfLaterStep, hidesFix }),
+    verdict(player, { isEnglish: lab.language === 'en', stepDone, nextStep, isOfLaterStep, hidesFix }),
   ];
 }
 

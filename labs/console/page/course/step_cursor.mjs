@@ -3,6 +3,10 @@
 
 /** @typedef {import('./types.mjs').Lab} Lab */
 
+// While a step that was done is broken, it is shown. Its repair leads back to the step that the learner had reached.
+/** @type {(lab: Lab) => boolean} */
+const isRepairing = ({ checklist, steps_done: done }) => checklist[done]?.state === 'broken';
+
 export class StepCursor {
   /** @type {'step' | 'goal' | 'text' | ''} the tab beside the editor */
   tab = '';
@@ -26,7 +30,8 @@ export class StepCursor {
     const isRecent = isUnjudged || !latest || (finished && lab.wrong_answers.length === 0) || latest.outcome === 'PASS';
     this.tab ||= lab.folder && (this.working || latest || lab.steps_done) ? 'step' : 'goal';
     this.working ||= finished || lab.steps_done + 1;
-    if (this.working > lab.next_graded_step || (this.isFinished(lab) && !isRecent)) this.working = lab.steps_done + 1;
+    const isAhead = this.working > lab.next_graded_step && !isRepairing(lab);
+    if (isAhead || (this.isFinished(lab) && !isRecent)) this.working = lab.steps_done + 1;
     this.working = Math.min(this.working, lab.steps.length);
     if (this.tab === 'step' && lab.folder) this.remember();
   }
@@ -42,7 +47,8 @@ export class StepCursor {
 
   /** @param {Lab} lab */
   current(lab) {
-    return this.isFinished(lab) ? lab.steps_done : this.working;
+    if (this.isFinished(lab)) return lab.steps_done;
+    return isRepairing(lab) ? lab.steps_done + 1 : this.working;
   }
 
   /** @param {Lab} lab */

@@ -2,10 +2,12 @@
 // (labs/cli/checklist.h).
 import { t } from '../labels.mjs';
 import { question } from '../parts/question.mjs';
+import { correctionOf } from '../parts/verdict.mjs';
 import { h } from '../view.mjs';
 import { answers_file, answersForm } from './answers_form.mjs';
 import { codeBlock } from './article.mjs';
 import { checksView } from './checklist.mjs';
+import { withoutFrames } from './finding_view.mjs';
 import { hintsPanel } from './panels.mjs';
 import { onward } from './path.mjs';
 
@@ -90,7 +92,7 @@ const goOn = (place, lab, step) =>
 /** @type {(place: LabPlace, lab: Lab, step: number) => unknown} */
 function finishedView(place, lab, step) {
   const hasPassed = step === lab.steps.length;
-  const proved = hasPassed && place.result.playerOf(lab, place.own)?.run.verdict?.proved;
+  const { proved, findings = [] } = (hasPassed && place.result.playerOf(lab, place.own)?.run.verdict) || {};
   return h(
     'section',
     { key: 'finished', class: 'finished', 'aria-label': t('Done') },
@@ -101,6 +103,7 @@ function finishedView(place, lab, step) {
       hasPassed ? t('You have passed lab {}', lab.id) : t('Step {} is done', step),
     ),
     proved && h('p', null, proved),
+    findings.map(correctionOf).map((/** @type {string=} */ text) => text && h('p', { class: 'correction' }, text)),
     questionsOf(place, lab, step),
     h('p', { key: 'ways', class: 'ways' }, hasPassed ? onward(lab) : goOn(place, lab, step + 1)),
   );
@@ -125,8 +128,20 @@ function taskOf(place, lab, step) {
 /** @type {(place: LabPlace, lab: Lab, step: number) => unknown} */
 function checksOf(place, lab, step) {
   const explained = place.isEditing && place.result.explainedRule(lab, place.own);
-  const checks = lab.checklist[step - 1].checks.map((one) => (one.id === explained ? { ...one, detail: '' } : one));
-  return checksView(checks);
+  const { state, checks } = lab.checklist[step - 1];
+  const [latest] = lab.runs;
+  const isUntried = state === 'todo' && (step > lab.next_graded_step || Boolean(latest && lab.step_runs[latest.id]));
+  /** @type {{ rule: string, saw: string, linked: { saw: (string | number)[] } }[]} */
+  const findings = place.result.playerOf(lab, place.own)?.run.findings ?? [];
+  return checksView(
+    checks.map((check) => {
+      if (check.state !== 'not-met') return check;
+      if (isUntried && lab.wrong_answers.length === 0) return { ...check, state: 'not-reached', detail: '' };
+      const found = findings.find(({ rule, saw }) => rule === check.id && saw === check.detail);
+      const detail = (found && withoutFrames(found.linked.saw)) || check.detail;
+      return { ...check, detail: check.id === explained ? '' : detail };
+    }),
+  );
 }
 
 /** @type {(place: LabPlace, lab: Lab, step: number) => unknown[]} */

@@ -13,7 +13,8 @@ import { isBinary, shortHex } from './preview.mjs';
  * @property {boolean} transactional
  * @property {boolean} aborted
  * @property {string} [marker] commit, abort or control
- * @typedef {LogRecord & { segment?: number, removed?: 'deleted' | 'compacted' }} Cell
+ * @typedef {LogRecord & { segment?: number, removed?: 'deleted' | 'compacted', isSubject?: boolean,
+ *           isMissing?: boolean }} Cell a subject is a record that the text beside the picture is about
  * @typedef {object} Partition
  * @property {number} index
  * @property {number} leader

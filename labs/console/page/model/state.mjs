@@ -2,7 +2,8 @@
 // more; clone() makes it cheap to go back.
 //
 // A log is a list of segments: records that one Produce request wrote, in the order of offsets:
-//   { from, to, who, frame, records, transaction }   who and frame are missing for unknown writers
+//   { from, to, base, who, frame, records, transaction }   who and frame are missing for unknown writers;
+//   base is the offset of the first of `records`
 import { onGroups } from './groups.mjs';
 import { committedIn, deletedIn, placeOf, producedIn, replicaOf, topicOf } from './messages.mjs';
 
@@ -197,7 +198,7 @@ export class State {
     if (at < 0) return undefined;
     const { produced: { count, records }, who, frame, transaction } =
       at === 0 ? waiting.shift() : waiting.splice(at, 1)[0];
-    return { from: log.end, to: log.end + Math.max(count, 1), records, who, frame, transaction };
+    return { from: log.end, to: log.end + Math.max(count, 1), base: log.end, records, who, frame, transaction };
   }
 
   // From another replica, or from before the recording.

@@ -1,6 +1,7 @@
-// The picture of a topic: a row for each partition, a cell for each of its newest records, and below
-// them the offsets of groups and consumers.
+// The picture of a topic: a row for each partition, a cell for each of its newest records or of those
+// that a text is about, and below them the offsets of groups and consumers.
 import { plural, t } from '../labels.mjs';
+import { huesOf } from '../model/key_colors.mjs';
 import { isOpen, textOf } from '../model/log_cells.mjs';
 import { number } from '../model/text.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
@@ -10,6 +11,10 @@ import { h, measured, sizeOf } from '../view.mjs';
  * @typedef {import('../model/log_cells.mjs').Partition} Partition
  * @typedef {import('../model/log_cells.mjs').Cell} Cell
  * @typedef {{ offset: number, sign: string, words: string }} Mark
+ * @typedef {{ offset: number, folded: number }} Fold so many offsets from this one on have no cell;
+ *          Infinity if their number is unknown
+ * @typedef {Cell | Fold} Column
+ * @typedef {{ name: string, lines: (string | false)[], problem: string }} Label
  * @typedef {object} Options
  * @property {number} cellWidth the least, in pixels
  * @property {number} [chosen] only this partition has a row
@@ -18,6 +23,9 @@ import { h, measured, sizeOf } from '../view.mjs';
  * @property {boolean} [hasSegments] also while there is only one
  * @property {(cell: Cell) => string} [remark] on a record that needs no other word
  * @property {(partition: number) => Mark[]} [marks]
+ * @property {(partition: number) => Label} [label] in place of the partition's number and state
+ * @property {number} [rowsMax]
+ * @typedef {Options & { hues: Map<string, number>, room: number }} RowOptions so many cells fit into a row
  */
 
 const rows_max = 6; // as many as have records in the response
@@ -26,8 +34,53 @@ const groups_max = 3;
 const label_width = 112;
 const fold_width = 64;
 
-/** @type {(key: string) => string} */
-const colorOf = (key) => `by-${[...key].reduce((hash, sign) => (hash * 4 + (sign.codePointAt(0) ?? 0)) % 5, 0)}`;
+/** @type {(cell: Cell) => string} */
+const keyOf = (cell) => (cell.marker ? '' : textOf(cell.key));
+
+/** @type {(column: Column) => column is Cell} */
+const isCell = (column) => !('folded' in column);
+
+/**
+ * The first column is always a fold, which may be empty.
+ * @type {(partition: Partition, cells: Cell[]) => Column[]}
+ */
+function withFolds({ start, from = start, end, cells: all = [] }, cells) {
+  const isWhole = from <= start && cells[0] === all[0];
+  /** @type {Column[]} */
+  const columns = [{ offset: start, folded: isWhole ? 0 : (cells[0]?.offset ?? from) - start }];
+  cells.forEach((cell, at) => {
+    const next = cells[at + 1];
+    const folded = cell.isMissing ? Infinity : (next?.offset ?? end) - cell.offset - 1;
+    columns.push(cell);
+    if (all[all.indexOf(cell) + 1] !== next) columns.push({ offset: cell.offset + 1, folded });
+  });
+  return columns;
+}
+
+/**
+ * As many cells as fit: the subjects and their neighbors, or without a subject the newest cells.
+ * @type {(partition: Partition, width: number, cellWidth: number) => Column[]}
+ */
+function columnsOf(partition, width, cellWidth) {
+  const { cells: all = [] } = partition;
+  const room = Math.max(Math.floor(width / cellWidth), 1);
+  const subjects = all.flatMap((cell, at) => (cell.isSubject ? at : [])).slice(0, room);
+  const anchors = subjects.length > 0 ? subjects : [all.length - 1];
+  const near = Array.from({ length: room + 1 }, (_, distance) =>
+    anchors.flatMap((at) => [at - distance, at + distance]),
+  );
+  const wanted = [...new Set(near.flat())].filter((at) => at in all);
+  /** @type {(column: Column) => number} */
+  const widthOf = (column) => (isCell(column) ? cellWidth : Math.sign(column.folded) * fold_width);
+  for (let count = Math.min(room, wanted.length); ; --count) {
+    const chosen = wanted.slice(0, count).sort((a, b) => a - b);
+    const columns = withFolds(
+      partition,
+      chosen.map((at) => all[at]),
+    );
+    if (count <= 1 || columns.reduce((sum, column) => sum + widthOf(column), 0) <= width) return columns;
+  }
+}
 
 /** @type {(log: Log, partition: Partition, cell: Cell) => [string, string] | undefined} its class, and its word */
 function kindOf(log, partition, cell) {
@@ -39,37 +92,47 @@ function kindOf(log, partition, cell) {
   return isTombstone ? ['tombstone', t('tombstone')] : undefined;
 }
 
-/** @type {(log: Log, partition: Partition, cell: Cell, column: number, options: Options) => unknown} */
-function cellView(log, partition, cell, column, { remark, hasLabels }) {
+/** @type {(log: Log, partition: Partition, cell: Cell, column: number, options: RowOptions) => unknown} */
+function cellView(log, partition, cell, column, { remark, hasLabels, hues }) {
   const [kind, word] = kindOf(log, partition, cell) ?? ['', remark?.(cell)];
-  const key = cell.marker ? '' : textOf(cell.key);
+  const key = keyOf(cell);
   const value = cell.marker ?? (cell.value === null ? 'null' : textOf(cell.value));
+  const color = hues.has(key) ? 'keyed' : 'by-soft';
   return h(
     'li',
     {
       key: cell.offset,
-      class: `${key ? colorOf(key) : 'by-soft'} ${kind}`,
-      style: { 'grid-column': column },
+      class: `${color} ${kind} ${cell.isMissing ? 'missing' : cell.isSubject ? 'subject' : ''}`,
+      style: { 'grid-column': column, '--hue': hues.get(key) ?? 0 },
       title: key ? `${key}: ${value}` : value,
     },
-    h('small', null, hasLabels === false ? t('offset {}', cell.offset) : `${cell.offset}`),
+    !cell.isMissing && h('small', null, hasLabels === false ? t('offset {}', cell.offset) : `${cell.offset}`),
     h('b', { translate: 'no' }, key),
     h('span', { translate: 'no', class: cell.value === null && 'soft' }, value),
     word && h('em', null, word),
   );
 }
 
-/** @type {(partition: Partition, cells: Cell[]) => unknown} */
-function segmentViews({ segments = [] }, cells) {
-  const bases = [...new Set(cells.flatMap(({ segment }) => segment ?? []))];
+/** @type {(fold: Fold, at: number) => unknown} */
+function foldView({ folded }, at) {
+  const words =
+    at === 0
+      ? plural('{} earlier offset', '{} earlier offsets', folded)
+      : plural('{} more offset', '{} more offsets', folded);
+  return folded > 0 && h('p', { class: 'fold', style: { 'grid-column': at + 1 } }, folded === Infinity ? '…' : words);
+}
+
+/** @type {(partition: Partition, columns: Column[]) => unknown} */
+function segmentViews({ segments = [] }, columns) {
+  const bases = [...new Set(columns.filter(isCell).flatMap(({ segment }) => segment ?? []))];
   return bases.map((base) => {
-    const isIn = (/** @type {Cell} */ { segment }) => segment === base;
+    const isIn = (/** @type {Column} */ column) => isCell(column) && column.segment === base;
     const isActive = base === segments.at(-1);
     const words = isActive ? t('active segment') : t('segment {}', base);
-    const columns = `${cells.findIndex(isIn) + 2} / ${cells.findLastIndex(isIn) + 3}`;
+    const span = `${columns.findIndex(isIn) + 1} / ${columns.findLastIndex(isIn) + 2}`;
     return h(
       'div',
-      { class: `segment ${isActive ? 'active' : ''}`, style: { 'grid-column': columns }, title: words },
+      { class: `segment ${isActive ? 'active' : ''}`, style: { 'grid-column': span }, title: words },
       words,
     );
   });
@@ -91,14 +154,15 @@ function marksOf({ groups }, { index, stable, end }) {
 }
 
 // A mark stands at the left edge of its record. Its words go to the side that has room.
-/** @type {(mark: Mark, cells: Cell[], room: number, row: number) => unknown} */
-function markView({ offset, sign, words }, cells, room, row) {
-  const before = cells.filter((cell) => cell.offset < offset).length;
-  const isLeft = before > room / 2;
-  const columns = isLeft ? `1 / ${before + 2}` : `${offset < cells[0]?.offset ? 1 : before + 2} / -1`;
+/** @type {(mark: Mark, columns: Column[], room: number, row: number) => unknown} */
+function markView({ offset, sign, words }, columns, room, row) {
+  const endOf = (/** @type {Column} */ column) => column.offset + (isCell(column) ? 1 : column.folded);
+  const before = columns.filter((column) => endOf(column) <= offset).length;
+  const isLeft = before - 1 > room / 2;
+  const span = isLeft ? `1 / ${before + 1}` : `${before + 1} / -1`;
   return h(
     'p',
-    { class: `mark ${isLeft ? 'leftward' : ''}`, style: { 'grid-column': columns, 'grid-row': row + 3 } },
+    { class: `mark ${isLeft ? 'leftward' : ''}`, style: { 'grid-column': span, 'grid-row': row + 3 }, title: words },
     h('i', { 'aria-hidden': 'true' }, sign),
     h('span', null, words),
   );
@@ -121,36 +185,43 @@ function labelView({ index, leader, isr, replicas, end }, { link, chosen }) {
   );
 }
 
-/** @type {(log: Log, partition: Partition, width: number, options: Options) => unknown} */
-function rowView(log, partition, width, options) {
-  const { index, start, from = start, leader, segments = [], cells: all = [] } = partition;
-  const hasLabel = options.hasLabels !== false;
-  const free = width - (hasLabel ? label_width : 0);
-  const isWhole = from <= start && all.length * options.cellWidth <= free;
-  const room = Math.max(Math.floor((free - (isWhole ? 0 : fold_width)) / options.cellWidth), 1);
-  const cells = all.slice(-room);
-  const folded = isWhole ? 0 : (cells[0]?.offset ?? from) - start;
+/** @type {(label: Label) => unknown} */
+const ownLabelView = ({ name, lines, problem }) =>
+  h(
+    'div',
+    { class: 'row-head' },
+    h('b', { translate: 'no', title: name }, name),
+    lines.map((line) => line && h('small', null, line)),
+    problem ? h('small', { class: 'bad' }, problem) : undefined,
+  );
+
+/** @type {(log: Log, partition: Partition, columns: Column[], options: RowOptions) => unknown} */
+function rowView(log, partition, columns, options) {
+  const { index, leader, segments = [] } = partition;
+  const label = options.label?.(index);
+  const name = label
+    ? [label.name, ...label.lines, label.problem].filter(Boolean).join(', ')
+    : t('partition {}', index);
   const marks = leader < 0 ? [] : [...marksOf(log, partition), ...(options.marks?.(index) ?? [])];
-  const widths = cells.map(() => `minmax(0, ${options.cellWidth * 1.5}px)`).join(' ');
+  const widths = columns.map((column) =>
+    isCell(column) ? `minmax(0, ${options.cellWidth * 1.5}px)` : `${column.folded > 0 ? fold_width : 0}px`,
+  );
   return h(
     'div',
-    { key: index, class: 'log-row', role: 'group', 'aria-label': t('partition {}', index) },
-    hasLabel && labelView(partition, options),
+    { key: index, class: 'log-row', role: 'group', 'aria-label': name },
+    label ? ownLabelView(label) : options.hasLabels && labelView(partition, options),
     h(
       'div',
-      {
-        class: 'track',
-        style: { 'grid-template-columns': `${folded > 0 ? fold_width : 0}px ${widths} minmax(0, 1fr)` },
-      },
-      folded > 0 && h('p', { class: 'fold' }, plural('{} earlier offset', '{} earlier offsets', folded)),
-      (options.hasSegments || segments.length > 1) && segmentViews(partition, cells),
+      { class: 'track', style: { 'grid-template-columns': `${widths.join(' ')} minmax(0, 1fr)` } },
+      columns.map((column, at) => !isCell(column) && foldView(column, at)),
+      (options.hasSegments || segments.length > 1) && segmentViews(partition, columns),
       h(
         'ol',
         { key: 'cells', 'aria-label': t('Records') },
-        cells.map((cell, at) => cellView(log, partition, cell, at + 2, options)),
+        columns.map((column, at) => isCell(column) && cellView(log, partition, column, at + 1, options)),
       ),
       partition.cells?.length === 0 && h('p', { class: 'nothing' }, t('no records')),
-      marks.map((mark, row) => markView(mark, cells, room, row)),
+      marks.map((mark, row) => markView(mark, columns, options.room, row)),
     ),
   );
 }
@@ -180,10 +251,16 @@ function othersView(others, { link }) {
 export function logPicture(log, options) {
   const { partitions, name } = log;
   const isShown = (/** @type {Partition} */ { index }) =>
-    options.chosen === undefined ? index < rows_max : index === options.chosen;
+    options.chosen === undefined ? index < (options.rowsMax ?? rows_max) : index === options.chosen;
   const others = partitions.filter((partition) => !isShown(partition));
-  const forRows = { ...options, hasLabels: options.hasLabels !== false || partitions.length > 1 };
-  const { width } = sizeOf(`log ${name}`);
+  const hasLabels = options.hasLabels !== false || partitions.length > 1;
+  const width = sizeOf(`log ${name}`).width - (hasLabels ? label_width : 0);
+  const shown = partitions.filter(isShown);
+  const columns = shown.map((partition) => columnsOf(partition, width, options.cellWidth));
+  const cells = columns.flat().filter(isCell);
+  const keysOf = (/** @type {Cell[]} */ some) => some.map(keyOf).filter(Boolean);
+  const hues = huesOf(name, keysOf(cells), keysOf(cells.filter(({ isSubject }) => isSubject)));
+  const forRows = { ...options, hasLabels, hues, room: Math.floor((width - fold_width) / options.cellWidth) };
   return h(
     'section',
     {
@@ -192,7 +269,7 @@ export function logPicture(log, options) {
       'aria-label': t('The log of {}', name),
       drawn: measured(`log ${name}`),
     },
-    partitions.filter(isShown).map((partition) => rowView(log, partition, width, forRows)),
+    shown.map((partition, at) => rowView(log, partition, columns[at], forRows)),
     others.length > 0 && othersView(others, options),
   );
 }

@@ -24,9 +24,7 @@ export function statePanel(player, live) {
     requestPanel(player, state));
 }
 
-export const showsSomething = (run) => topicsOf(run).length + run.pictures.length > 0 || run.controllers > 1;
-
-export function stateView(player) {
+function stateView(player) {
   const { run, beat } = player;
   const state = run.stateAt(beat.settled);
   const marked = marksOf(beat);

@@ -52,15 +52,16 @@ function happened(run, { frame, fault }) {
 
 const plainly = (sentence) => sentence && h('p', { class: 'happened' }, sentence);
 
-const fact = (name, value) => value && h('div', null, h('dt', null, name), h('dd', null, value));
+export const fact = (name, value) => value && h('div', null, h('dt', null, name), h('dd', null, value));
+
+export const adviceOf = ({ advice, saw }, hidesFix) => (hidesFix && advice
+  ? h('details', { key: saw, class: 'fix' }, h('summary', null, t('Show the fix')), advice) : advice);
 
 export function reasons(finding, player, hidesFix) {
-  const advice = hidesFix && finding.advice
-    ? h('details', { key: finding.saw, class: 'fix' }, h('summary', null, t('Show the fix')), finding.advice) : finding.advice;
   return [h('dl', { class: 'reasons' },
     fact(t('Expected'), finding.expected),
     fact(t('Saw'), linked(finding.linked.saw, player)),
-    finding.outcome !== 'PASS' && fact(t('Look at'), advice),
+    finding.outcome !== 'PASS' && fact(t('Look at'), adviceOf(finding, hidesFix)),
     fact(`◆ ${t('Planned by the lab')}`, finding.fault && linked(finding.linked.fault, player))),
   finding.bytes && h('pre', { class: 'bytes' }, finding.bytes)];
 }
@@ -70,15 +71,20 @@ export const programFacts = ({ ending, program, first_error: { text, file, line 
   !(text && hasFailed(ending)) && plainly(program && t('Program: {}', program)),
   text && showsError && h('pre', { class: 'first-error' }, file ? t('{}, line {}: {}', file, line, text) : text)];
 
+// Why a prediction was wrong, in a run that has passed.
+export const correctionOf = ({ correction }) => correction && t('This does not fail the lab: {}.', correction);
+
 export const hasFailed = (ending) => ['did-not-compile', 'could-not-start', 'crashed'].includes(ending);
 
 // isEnglish: whether the verdict's texts are, so that a sentence of the page may stand among them.
 // isBrief: without a button for each rule, and without what a pass proves.
-// facts: in place of programFacts().
+// facts: in place of programFacts(). explain: in place of reasons().
 // stepDone: the step that this run completed. The rule that fails is then the next step's task.
 // isOfLaterStep: except in this case, where the rule belongs to a step after the next.
+// nextStep: the number of the next step.
 export function verdict(player,
-  { isEnglish = true, isBrief = false, stepDone = 0, isOfLaterStep = false, hidesFix = false, facts = /** @type {unknown} */ (null) } = {}) {
+  { isEnglish = true, isBrief = false, stepDone = 0, nextStep = stepDone + 1, isOfLaterStep = false, hidesFix = false,
+    facts = /** @type {unknown} */ (null), explain = /** @type {Function} */ (reasons) } = {}) {
   const { run } = player;
   if (!run.verdict) return undefined;
   const { ended_early: endedEarly, proved } = run.verdict;
@@ -92,9 +98,10 @@ export function verdict(player,
       h('i', { 'aria-hidden': 'true' }, signOf(isTask ? 'PASS' : outcome)),
       isTask ? t('Step {} is done', stepDone) : headline(run, finding),
       !endedEarly && !isBrief && h('span', { class: 'rules' }, run.findings.map((each) => ruleButton(each, player)))),
-    isTask && !isOfLaterStep && plainly(t('Step {} is about this problem: {}.', stepDone + 1, finding.headline)),
+    isTask && !isOfLaterStep && plainly(t('Step {} is about this problem: {}.', nextStep, finding.headline)),
     !finding && !isBrief && plainly(proved),
+    !finding && !isBrief && run.findings.map(correctionOf).map(plainly),
     facts ?? programFacts(run.verdict),
     isEnglish && finding?.outcome === 'FAIL' && plainly(happened(run, finding)),
-    finding && reasons(finding, player, hidesFix));
+    finding && explain(finding, player, hidesFix));
 }

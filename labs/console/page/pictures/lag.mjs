@@ -40,7 +40,7 @@ export function lag(picture, scene) {
     throttleChart(picture.throttles, scene),
     h(
       'div',
-      { class: 'chart' },
+      { class: 'lag-chart' },
       h('span'),
       h(
         'svg',
@@ -58,7 +58,7 @@ function chart(name, [value, detail], shapes, scene) {
   const onclick = (event) => scene.seek(event.offsetX / width);
   return h(
     'div',
-    { class: 'chart' },
+    { class: 'lag-chart' },
     h('span', { class: 'soft', title: name }, name),
     h(
       'svg',

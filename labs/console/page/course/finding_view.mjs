@@ -1,0 +1,50 @@
+// What a rule found, below the editor. Frames and the rule's number are under "Details".
+import { t } from '../labels.mjs';
+import { adviceOf, fact, reasons } from '../parts/verdict.mjs';
+import { h } from '../view.mjs';
+import { folding } from './folding.mjs';
+
+const frame_sign = '\x1f';
+// In every language, a frame is cited as "frame 7: " before a clause, or as "(frame 7)" after one.
+const citation = new RegExp(`(?<=^|[;:] )[\\p{L}\\p{M}]+ ${frame_sign}: | \\([\\p{L}\\p{M}]+ ${frame_sign}\\)`, 'gu');
+
+/**
+ * Empty if a frame is a part of the sentence itself.
+ * @param {(string | number)[]} parts a number is a frame
+ */
+export function withoutFrames(parts) {
+  const marked = parts.map((part) => (typeof part === 'number' ? frame_sign : part)).join('');
+  const text = marked.replace(citation, '');
+  return text.includes(frame_sign) ? '' : text;
+}
+
+/**
+ * `isTask`: the learner has not tried this step yet, so nothing was expected of the program.
+ * @type {(finding: any, player: any, options: { hidesFix: boolean, isTask?: boolean }) => unknown[]}
+ */
+export function findingView(finding, player, { hidesFix, isTask = false }) {
+  const saw = withoutFrames(finding.linked.saw);
+  return [
+    isTask
+      ? h('dl', { class: 'reasons' }, fact(t('So far'), saw), fact(t('Hint'), adviceOf(finding, hidesFix)))
+      : h(
+          'dl',
+          { class: 'reasons' },
+          fact(t('Expected'), finding.expected),
+          fact(t('Saw'), saw),
+          fact(t('Look at'), adviceOf(finding, hidesFix)),
+        ),
+    finding.bytes && h('pre', { class: 'bytes' }, finding.bytes),
+    folding(
+      { key: `details ${player.run.verdict.run}`, class: 'folded-reasons' },
+      !isTask && saw === '' && finding.saw !== '',
+      h('summary', null, finding.fault ? t('Details, and the fault that the lab injected') : t('Details')),
+      h(
+        'p',
+        { class: 'happened' },
+        t('Rule {}: {}. A frame is one request with its response.', finding.rule, finding.sentence),
+      ),
+      reasons({ ...finding, expected: isTask ? finding.expected : '', advice: '', bytes: '' }, player, false),
+    ),
+  ];
+}

@@ -1,0 +1,155 @@
+// A run's logs at one moment, as rows of cells for parts/log_picture.mjs, and the moment that a result
+// shows. Pure.
+import { beatOfFrame } from './beats.mjs';
+import { isInternal } from './text.mjs';
+
+/**
+ * @typedef {import('./log_cells.mjs').Cell} Cell
+ * @typedef {{ topic: string, partition: number, offset: number, frame: number, value: string }} FoundRecord
+ * @typedef {{ outcome: string, records: FoundRecord[], linked: Record<string, (string | number)[]> }} Finding
+ * @typedef {{ from: number, to: number, base?: number, frame?: number, who?: string, records?: any[][] }} Segment
+ * @typedef {{ records: FoundRecord[], frames: number[], isRecognized?: boolean }} Subject what a sentence is about:
+ *          these records, or without any, those that the frames wrote. `isRecognized`: the broker recognized their retry
+ * @typedef {object} Row one replica of a partition
+ * @property {any} partition see state.mjs
+ * @property {number} node
+ * @property {{ start: number, end: number, highWatermark: number, segments: Segment[] }} log
+ * @property {(Cell & { who?: string })[]} cells
+ */
+
+/** @type {(parts: (string | number)[]) => number[]} */
+const framesIn = (parts) => parts.filter((part) => typeof part === 'number');
+
+/** @type {(beat?: { steps: { icon?: string }[] }) => any} */
+export const deathIn = (beat) => beat?.steps.find(({ icon }) => icon === 'dead');
+
+/** @type {(state: any) => boolean} */
+export const hasTopics = (state) => [...state.partitions.values()].some(({ topic }) => !isInternal(topic));
+
+// A Produce has its offsets only with its response, and a JoinGroup its partitions only in the next generation.
+/** @type {(beats: any[], beat: any, frame: number) => any} */
+function withOutcome(beats, beat, frame) {
+  const { api, exchange } = beat?.steps.find((/** @type {any} */ step) => step.frame === frame) ?? {};
+  /** @type {(later: { settled: number, steps: { members?: unknown }[] }) => boolean} */
+  const hasOutcome = ({ settled, steps }) =>
+    api === 'JoinGroup'
+      ? steps.some(({ members }) => members)
+      : api === 'Produce' && settled >= exchange.response_time_us;
+  return beats.slice(beat?.index).find(hasOutcome) ?? beat;
+}
+
+/**
+ * The beat that decided a failure: that of the request which shows it, or of a later fault that exposed it.
+ * Undefined if only the end of the run shows it, as for a record that never came, or if no topic existed yet.
+ * @type {(run: any, finding?: Finding) => any}
+ */
+export function decidingBeat(run, finding) {
+  const [frame] = finding?.outcome === 'FAIL' ? framesIn(finding.linked.saw) : [];
+  // No request shows what went wrong in a database. Its tables do, at the end.
+  if (!finding || !frame || run.pictures.some((/** @type {{ kind: string }} */ { kind }) => kind === 'tables')) {
+    return undefined;
+  }
+  const beats = run.beats();
+  const beatOf = (/** @type {number} */ wanted) => {
+    const { time_us: sent = Infinity } = run.entries.find((/** @type {any} */ entry) => entry.frame === wanted) ?? {};
+    return beatOfFrame(beats, wanted) ?? beats.findLast((/** @type {any} */ { time }) => time <= sent);
+  };
+  const own = withOutcome(beats, beatOf(frame), frame);
+  if (!own || !hasTopics(run.stateAt(own.settled))) return undefined;
+  const fault = Math.max(...framesIn(finding.linked.fault));
+  if (fault < frame) return own;
+  const hit = beatOf(fault);
+  // The grader kills after the request that its fault names.
+  const death = beats.slice(hit?.index, hit?.index + 3).find(deathIn);
+  return [death, hit].find((beat) => beat?.index >= own.index) ?? own;
+}
+
+/** @type {(run: any, finding?: Finding) => Subject} */
+export function subjectOf(run, finding) {
+  if (finding?.outcome === 'FAIL') return { records: finding.records, frames: framesIn(finding.linked.saw) };
+  /** @type {{ tone: string, retryOf?: { frame: number } }[]} */
+  const steps = run.steps;
+  const frames = steps.flatMap(({ tone, retryOf }) => (tone === 'known' && retryOf ? retryOf.frame : []));
+  return { records: [], frames, isRecognized: true };
+}
+
+/**
+ * The offset from which a replica differs from its leader, or has nothing more.
+ * @type {(log: { start: number, segments: Segment[] }, leader: { end: number, segments: Segment[] }) => number}
+ */
+export function commonEnd({ start, segments }, leader) {
+  const frames = new Map(leader.segments.map(({ from, frame }) => [from, frame]));
+  const other = segments.find(({ from, frame }) => frame && (frames.get(from) ?? frame) !== frame);
+  return Math.min(other?.from ?? segments.at(-1)?.to ?? start, leader.end);
+}
+
+// A recording keeps values as text, so the bytes of any other value are unknown.
+const not_text = /[\uFFFD\p{Cc}]/gu;
+
+/** @type {(text: string | null) => import('./log_cells.mjs').Preview} */
+const previewOf = (text) => (text === null ? null : { text: text.replace(not_text, '·'), size: text.length });
+
+/** @type {(offset: number, key: string | null, value: string | null) => Cell} */
+export const cellOf = (offset, key, value) => ({
+  offset,
+  timestamp_ms: 0,
+  key: previewOf(key),
+  value: previewOf(value),
+  producer_id: null,
+  transactional: false,
+  aborted: false,
+});
+
+/**
+ * A record that is missing has no offset. Its value marks the input that it should have come from.
+ * @type {(subject: Subject, partition: any, segment: Segment, cell: Cell) => boolean}
+ */
+function isAbout({ records, frames }, { topic, index }, { frame = 0 }, { offset, value }) {
+  if (records.length === 0) return frames.includes(frame);
+  return records.some((found) =>
+    found.offset < 0
+      ? found.topic !== topic && previewOf(found.value)?.text === value?.text
+      : found.topic === topic &&
+        found.partition === index &&
+        found.offset === offset &&
+        [0, frame].includes(found.frame),
+  );
+}
+
+/**
+ * A recording has only the first records of a large batch, and none of a transaction's marker.
+ * @type {(state: any, partition: any, log: any, subject: Subject) => Row['cells']}
+ */
+const cellsIn = (state, partition, log, subject) =>
+  log.segments.flatMap((/** @type {Segment} */ segment) => {
+    const { from, to, base = from, who, records = [] } = segment;
+    const fate = state.fateOf(segment);
+    return records
+      .map(([, , key, value], at) => cellOf(base + at, key, value))
+      .filter(({ offset }) => offset >= Math.max(from, log.start) && offset < to)
+      .map((cell) => ({
+        ...cell,
+        who,
+        transactional: fate === 'open',
+        aborted: fate === 'aborted',
+        isSubject: isAbout(subject, partition, segment, cell),
+      }));
+  });
+
+/**
+ * `pictured`: the partitions that another picture shows.
+ * @type {(state: any, subject: Subject, pictured: Set<string>) => Row[]}
+ */
+export function rowsOf(state, subject, pictured) {
+  const partitions = [...state.partitions.values()].filter(
+    ({ topic, place }) => !isInternal(topic) && !pictured.has(place),
+  );
+  const topics = [...new Set(partitions.map(({ topic }) => topic))];
+  return partitions
+    .sort((a, b) => topics.indexOf(a.topic) - topics.indexOf(b.topic) || a.index - b.index)
+    .flatMap((partition) =>
+      [...partition.logs.values()]
+        .sort((a, b) => a.node - b.node)
+        .map((log) => ({ partition, node: log.node, log, cells: cellsIn(state, partition, log, subject) })),
+    );
+}
