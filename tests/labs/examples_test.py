@@ -246,6 +246,7 @@ CHECKS = {
     "02-step2": reads_to_the_end,
     "02-step4": commits,
     "04-step1": functools.partial(writes, key=b"Oslo"),
+    "04-step2": functools.partial(writes, key=b"Oslo"),
     "04-step3": prints("offset 0 of 2"),
     "06-step2": configures_photos,
     "07-step3": prints_each_report,
@@ -270,6 +271,10 @@ SEQUELS = {
     "01-step3-go": "log.Print(reports)",
     "01-step3-java": "System.out.println(reports);",
     "01-step3-python": "print(reports)",
+    "04-step2-cpp": """set(*conf, "dr_cb", &stop_on_error); auto own = create<RdKafka::Producer>(*conf);
+        send(*own, "weather", RdKafka::Topic::PARTITION_UA, "Oslo", "sunny"); check(own->flush(-1));""",
+    "04-step2-python": "own = Producer(settings)\n"
+    'own.produce("weather", "sunny", "Oslo", on_delivery=report); own.flush()',
     "04-step3-cpp": "std::cout << text;",
     "04-step3-java": "System.out.println(text);",
     "06-step2-python": 'admin.create_topics([topic])["photos"].result()',

@@ -36,7 +36,7 @@ int main() {
 
   auto reading = configuration();
   set(*reading, "group.id", "readers");
-  // TODO 3: where does a consumer start that has never read anything?
+  // TODO: where does a consumer start that has never read anything?
   auto consumer = create<RdKafka::KafkaConsumer>(*reading);
   // TODO 3: check(consumer->subscribe({...})). Then read 12 records, each like this:
   //   std::unique_ptr<RdKafka::Message> record(consumer->consume(-1));  // -1: no timeout

@@ -9,7 +9,10 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
+
+var _ kmsg.Request // Go rejects an unused import, and step 1 needs this one.
 
 func readLines(name string) []string {
 	text, err := os.ReadFile(os.Getenv("LAB_DATA") + "/" + name)
@@ -28,9 +31,8 @@ func newClient(options ...kgo.Opt) *kgo.Client {
 }
 
 func createTopic(ctx context.Context, client *kgo.Client) {
-	// TODO: kmsg.NewPtrCreateTopicsRequest() makes the request (package
-	// github.com/twmb/franz-go/pkg/kmsg), its RequestWith(ctx, client) sends it and waits. The
-	// answer has an ErrorCode for each topic.
+	// TODO: kmsg.NewPtrCreateTopicsRequest() makes the request. Its RequestWith(ctx, client) sends it
+	// and waits. The response has an ErrorCode for each topic.
 }
 
 func writeCities(ctx context.Context, client *kgo.Client, cities []string) {
@@ -39,9 +41,7 @@ func writeCities(ctx context.Context, client *kgo.Client, cities []string) {
 
 func readMoreCities(ctx context.Context) []string {
 	var cities []string
-	reader := newClient() // TODO: kgo.ConsumeTopics, and where to start: kgo.ConsumeResetOffset
-	defer reader.Close()
-	// TODO: reader.PollFetches(ctx) until you have 12
+	// TODO: make a client with kgo.ConsumeTopics, and call its PollFetches(ctx) until you have 12.
 	return cities
 }
 

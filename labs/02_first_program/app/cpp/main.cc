@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iostream>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "setup.h"  // configuration(), set(), create(), check(), stop_on_error
@@ -42,9 +43,11 @@ void read_payments() {
   // TODO: where does a group start that has never read anything?
   auto consumer = create<RdKafka::KafkaConsumer>(*conf);
   // TODO: subscribe to payments, and consume until ERR__PARTITION_EOF. Send each message's value
-  //   (payload() and len()) to shipping. Then commit.
+  //   (payload() and len()) to shipping.
   //   consume() returns a message that you must delete, or the program hangs at its end. Write:
   //   std::unique_ptr<RdKafka::Message> message(consumer->consume(1000));
+
+  // TODO 4: commit, once the payments are stored in shipping.
   consumer->close();
 }
 

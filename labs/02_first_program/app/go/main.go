@@ -44,7 +44,8 @@ func readPayments(ctx context.Context) {
 	defer client.Close()
 	// TODO: client.PollFetches(ctx) until the end of the partition. Each partition of the result has a
 	// HighWatermark: the offset that the next record will get. Send each record's Value to shipping.
-	// Then commit.
+
+	// TODO 4: commit, once the payments are stored in shipping.
 }
 
 func main() {

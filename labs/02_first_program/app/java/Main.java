@@ -50,7 +50,9 @@ public class Main {
     var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     var payments = new TopicPartition("payments", 0);
     // TODO: subscribe to payments, and poll until the offset that consumer.endOffsets() returns.
-    //   Send each record's value() to shipping. Then commit.
+    //   Send each record's value() to shipping.
+
+    // TODO 4: commit, once the payments are stored in shipping.
     consumer.close();
   }
 

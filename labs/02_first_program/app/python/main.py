@@ -34,7 +34,9 @@ def read_payments():
         # TODO: where does a group start that has never read anything?
     })
     # TODO: subscribe to payments, and poll until KafkaError._PARTITION_EOF. Send each message's value()
-    #   to shipping. Then commit.
+    #   to shipping.
+
+    # TODO 4: commit, once the payments are stored in shipping.
     consumer.close()
 
 

@@ -34,7 +34,7 @@ func main() {
 	for lines.Scan() {
 		fields := strings.SplitN(lines.Text(), "\t", 2)
 		customer, order := fields[0], fields[1]
-		// TODO: the key; and which partition does a producer in Java choose for it?
+		// TODO: the key
 		record := &kgo.Record{Topic: "orders", Value: []byte(order)}
 		check(client.ProduceSync(ctx, record).FirstErr())
 		// TODO: what identifies a record in a topic with three partitions? Look at `record`.

@@ -21,11 +21,13 @@ def report(error, message):
     receipts.append((message.key(), "?"))
 
 
-producer = Producer({"bootstrap.servers": BOOTSTRAP})
+settings = {"bootstrap.servers": BOOTSTRAP}
+# TODO: which partition does a producer in Java choose for a key?
+producer = Producer(settings)
 with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as lines:
     for line in lines:
         customer, order = line.rstrip("\n").split("\t")
-        # TODO: the key; and which partition does a producer in Java choose for it?
+        # TODO: the key
         producer.produce("orders", order, on_delivery=report)
         while len(producer) >= 10_000:  # the queue is limited
             producer.poll(0.1)
