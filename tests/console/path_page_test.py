@@ -106,8 +106,20 @@ def test_a_read_only_console_shows_what_the_browser_has_remembered(tmp_path, pag
     assert done_in_terminal(tmp_path) == []
 
 
-def test_a_console_without_labs_has_only_the_experiments():
-    with Console(*PAGE) as console:
+def test_without_labs_the_path_has_only_the_experiments_that_can_run(node, page):
+    """As with compose/one-broker."""
+    with Console("--bootstrap", node.bootstrap, *PAGE) as console:
+        page.goto(f"{console.address}/course")
+        expect(page.get_by_role("main").get_by_role("listitem")).to_have_text(
+            [re.compile(title) for title in ("first message", "a record go", "lost or doubled", "a group share")]
+        )
+        blue(page).click()
+        page.get_by_role("button", name="Send").click()
+        page.get_by_role("button", name="Read the topic").click()
+        expect(blue(page)).to_have_text("Next: Where does a record go? →")
+        page.goto(f"{console.address}/course")
+        expect(page.get_by_role("main")).to_contain_text("1 of 4 done")
+
         steps = console.json("GET", "/api/path")["steps"]
         assert [step["id"] for step in steps] == [step for step in PATH if step.endswith("-experiment")]
         console.json("POST", "/api/path", {"done": "group-experiment"}, status=404)

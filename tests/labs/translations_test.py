@@ -24,7 +24,7 @@ XGETTEXT = ["xgettext", "--from-code=UTF-8", "-o-", "-k"]
 # Russian has all labels of the console. Bengali has those of the course, the first page and the quorum's experiment.
 IN_EACH_LANGUAGE = """pages course/* places/course* places/lab* places/note places/start places/quorum parts/question
     parts/copyable parts/verdict parts/language_menu experiments/guide* experiments/requirements
-    experiments/quorum_rounds quorum/legend quorum/live_timeline parts/log_picture"""
+    experiments/quorum_* quorum/legend quorum/live_timeline parts/log_picture"""
 
 
 def entries_from(*command):

@@ -3,6 +3,7 @@
 // A place is made with (app, parts of the path). It has view(), and may have title,
 // key(name), which is true if it used the key, moved(), for a new #hash, and close().
 import { ApiError, askEarly, get, getText } from './api.mjs';
+import { ClusterBanner } from './cluster/banner.mjs';
 import { loadPath, pathProgress } from './course/path.mjs';
 import { Diagnoses } from './diagnoses.mjs';
 import { preferredLanguage, shownLanguage, t, useCatalog } from './labels.mjs';
@@ -24,6 +25,7 @@ class App {
   constructor() {
     this.console = {};
     this.diagnoses = new Diagnoses(this);
+    this.banner = new ClusterBanner(this);
     this.place = null;
     this.error = null;
     this.failed = null;  // what failed, if it will be tried again
@@ -58,6 +60,7 @@ class App {
   view() {
     return h('div', { class: `page ${this.place?.layout ?? ''}` },
       this.head(),
+      this.banner.view(),
       this.error ? errorView(this.error, this.console, () => this.fail(null)) : undefined,
       this.place?.view(),
       this.help?.(() => { this.help = null; this.redraw(); }));
@@ -75,7 +78,7 @@ class App {
       pathProgress(),
       h('div', { class: 'about' }, this.place?.about?.()),
       this.console.read_only && h('span', { class: 'tag' }, t('read-only')),
-      this.diagnoses.counter(),
+      !this.place?.guide && this.diagnoses.counter(),  // an experiment's clients are the console's own
       h('nav', { key: 'pages', 'aria-label': t('Pages') }, links('learning', 'first'), h('span', { class: 'between-tabs' }), links('looking'),
         menu('more-pages', { sign: `${chosen?.name ?? t('More')} ▾`, class: chosen ? 'chosen' : '' }, links('more'))),
       languages && this.place && !this.place.languageChoice &&
@@ -213,4 +216,4 @@ const theme = localStorage.getItem('theme');
 if (theme) document.documentElement.dataset.theme = theme;
 app.redraw();  // the head, while the place is loaded
 app.open();
-app.translated = app.inform().then(() => { app.diagnoses.follow(); }, (error) => app.fail(error));
+app.translated = app.inform().then(() => { app.diagnoses.follow(); app.banner.follow(); }, (error) => app.fail(error));

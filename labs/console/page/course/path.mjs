@@ -2,6 +2,8 @@
 // The server stores the progress. The browser also remembers experiments, because a console under Compose
 // or with --read-only stores nothing; a console that can store them takes them over.
 import { get, send } from '../api.mjs';
+import { experiments } from '../experiments/catalog.mjs';
+import { missingComposeFile } from '../experiments/requirements.mjs';
 import { preferredLanguage, t } from '../labels.mjs';
 import { h } from '../view.mjs';
 
@@ -19,7 +21,7 @@ export const chooseStarter = (starter) => localStorage.setItem('starter', starte
 
 /** @type {Path | undefined} */
 let path;
-/** @type {import('../place.mjs').App | undefined} */
+/** @type {import('../place.mjs').App & { banner?: import('../cluster/banner.mjs').ClusterBanner } | undefined} */
 let app;
 let turn = 0; // of the newest request
 
@@ -30,11 +32,16 @@ const isRemembered = (id) => localStorage.getItem(id) === 'done';
 export const isDone = (id) =>
   isRemembered(id) || Boolean(path?.experiments[id] ?? path?.steps.find((step) => step.id === id)?.done);
 
+// Under Compose, the console cannot start the nodes that an experiment needs.
+/** @type {(step: Step) => boolean} */
+const canRun = ({ id }) =>
+  !app?.banner || !missingComposeFile(app.banner.state, experiments().find((one) => one.id === id)?.layout);
+
 // Undefined until the server has answered. Only a lab's title comes translated.
 export const loadedPath = () =>
   path && {
     ...path,
-    steps: path.steps.map((step) => ({
+    steps: path.steps.filter(canRun).map((step) => ({
       ...step,
       title: step.kind === 'lab' ? step.title : t(step.title),
       part: t(step.part),

@@ -1,8 +1,6 @@
 // The guided experiments, from first to last. `id` is that of the script, and sketch.mjs draws `sketch`.
 import { t } from '../labels.mjs';
 
-export { markDone } from '../course/path.mjs';
-
 export const experiments = () => [
   {
     id: 'partitions-experiment',
