@@ -1,6 +1,6 @@
 # Each room links only those before it.
 foreach(room local/os local/services local/cluster http schema_registry grader/language grader/model grader/compose
-        grader/diagnoses grader/proxy cli cli/modernize classroom testing console)
+        grader/diagnoses grader/proxy cli cli/modernize classroom testing drills console)
   add_subdirectory(${room})
 endforeach()
 
@@ -20,8 +20,8 @@ add_library(kraftlab_main OBJECT cli/main.cc)
 target_link_libraries(kraftlab_main PUBLIC kraftlab_cli)
 
 add_executable(kraftlab $<TARGET_OBJECTS:kraftlab_main>)
-target_link_libraries(kraftlab PRIVATE kraftlab_labs kraftlab_testing)
-add_dependencies(kraftlab kraftlab-names kraftlab-links kraftlab-proxy kraftlab-console kraftlab-diagnose kraftlab-registry kafka-tools)
+target_link_libraries(kraftlab PRIVATE kraftlab_labs kraftlab_testing kraftlab_drills)
+add_dependencies(kraftlab kraftlab-names kraftlab-links kraftlab-proxy kraftlab-console kraftlab-diagnose kraftlab-registry kraftlab-shop kafka-tools)
 
 add_executable(kraftlab-first-lab first_lab.cc)
 target_link_libraries(kraftlab-first-lab PRIVATE kraftlab_main kraftlab_first_rules)

@@ -13,6 +13,7 @@
 
 #include "labs/01_first_message/rules.h"
 #include "labs/cli/commands.h"
+#include "labs/cli/drill_command.h"
 #include "labs/cli/run_command.h"
 #include "labs/local/os/places.h"
 
@@ -76,6 +77,10 @@ int run_with_nodes(const Places& /*places*/, const RunOptions& /*options*/) {
 }
 
 int supervise(const std::vector<std::string>& /*command*/) {
+  restart_when_built();
+}
+
+int run_drill_command(const std::vector<std::string>& /*words*/) {
   restart_when_built();
 }
 

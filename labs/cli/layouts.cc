@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
+#include <sstream>
 
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
@@ -23,44 +25,30 @@ uint16_t port_of_address(const std::string& address) {
   return static_cast<uint16_t>(std::atoi(&address[address.rfind(':') + 1]));
 }
 
-LayoutOptions options_to_keep(const RunningLayout& running) {
-  if (const auto interrupted = running.interrupted_switch()) {
-    return *interrupted;
-  }
-  const Places& places = running.places();
-  LayoutOptions kept;
-  const bool has_cluster = is_cluster_running(places);
-  const std::string address = has_cluster
-                                  ? Cluster::find(places.dist, cluster_folder(places))->address(1)
-                                  : broker_address(places);
-  kept.port = port_of_address(address.empty() ? ClusterOptions().port : address);
-  for (const auto& folder : {broker_folder(places), cluster_folder(places)}) {
-    if (const auto registry = find_registry(folder)) {
-      kept.registry_port = port_of_address(registry->url);
-    }
-  }
-  kept.is_secure = (has_cluster && is_cluster_secure(places)) ||
-                   ((!has_cluster || find_broker(places)) && is_broker_secure(places));
-  return kept;
+// 0 if no registry runs in that folder.
+uint16_t registry_port_in(const std::filesystem::path& folder) {
+  const auto registry = find_registry(folder);
+  return registry ? port_of_address(registry->url) : uint16_t{0};
 }
 
 int status_of_step(const Result<>& step) {
   return step ? 0 : refuse(step.error().message);
 }
 
-int start_nodes_of(RunningLayout& running, const std::string& layout,
-                   const LayoutOptions& options) {
+int start_nodes_of(RunningLayout& running, const std::string& layout, const LayoutOptions& options,
+                   bool is_switched) {
   if (layout == "single") {
     return status_of_step(start_own_broker(
         running, options.port, options.is_secure || is_broker_secure(running.places())));
   }
   return start_cluster(running, layout == "three-nodes" ? "3" : layout,
-                       std::to_string(options.port), options.is_secure, /*is_switched=*/true);
+                       std::to_string(options.port), options.is_secure, is_switched);
 }
 
-int start_layout(RunningLayout& running, const std::string& layout, const LayoutOptions& options) {
+int start_layout(RunningLayout& running, const std::string& layout, const LayoutOptions& options,
+                 bool is_switched = true) {
   const Places& places = running.places();
-  const int status = start_nodes_of(running, layout, options);
+  const int status = start_nodes_of(running, layout, options, is_switched);
   if (status != 0 || options.registry_port == 0) {
     return status;
   }
@@ -89,9 +77,33 @@ void announce_kept(const LayoutOptions& options) {
 
 }  // namespace
 
+LayoutOptions options_to_keep(const RunningLayout& running) {
+  if (const auto interrupted = running.interrupted_switch()) {
+    return *interrupted;
+  }
+  const Places& places = running.places();
+  LayoutOptions kept;
+  const bool has_cluster = is_cluster_running(places);
+  const std::string address = has_cluster
+                                  ? Cluster::find(places.dist, cluster_folder(places))->address(1)
+                                  : broker_address(places);
+  kept.port = port_of_address(address.empty() ? ClusterOptions().port : address);
+  for (const auto& folder : {broker_folder(places), cluster_folder(places)}) {
+    if (const uint16_t port = registry_port_in(folder); port != 0) {
+      kept.registry_port = port;
+    }
+  }
+  kept.is_secure = (has_cluster && is_cluster_secure(places)) ||
+                   ((!has_cluster || find_broker(places)) && is_broker_secure(places));
+  return kept;
+}
+
 std::string running_layout(const Places& places) {
   if (!is_cluster_running(places)) {
     return find_broker(places) ? "single" : "";
+  }
+  if (is_drill_active(places)) {
+    return "drill";
   }
   const int size = Cluster::find(places.dist, cluster_folder(places))->size();
   return cluster_folder(places).filename() == "two-brokers" ? "two-brokers"
@@ -99,10 +111,44 @@ std::string running_layout(const Places& places) {
                                                             : std::to_string(size);
 }
 
+std::string save_layouts(const RunningLayout& running) {
+  const Places& places = running.places();
+  std::string saved;
+  const auto save = [&](const std::string& layout, const std::string& address,
+                        const std::filesystem::path& folder, bool is_secure) {
+    saved += fmt::format("{} {} {} {:d} {:d}\n", layout, port_of_address(address),
+                         registry_port_in(folder), is_secure, running.has_switched_cluster());
+  };
+  if (find_broker(places)) {
+    save("single", broker_address(places), broker_folder(places), is_broker_secure(places));
+  }
+  if (is_cluster_running(places)) {
+    save(running_layout(places), Cluster::find(places.dist, cluster_folder(places))->address(1),
+         cluster_folder(places), is_cluster_secure(places));
+  }
+  return saved;
+}
+
+int restore_layouts(RunningLayout& running, const std::string& saved) {
+  std::istringstream words(saved);
+  std::string layout;
+  LayoutOptions options;
+  bool is_switched = false;
+  int status = 0;
+  while (words >> layout >> options.port >> options.registry_port >> options.is_secure >>
+         is_switched) {
+    status = std::max(status, start_layout(running, layout, options, is_switched));
+  }
+  return status;
+}
+
 int switch_layout(const Places& places, const std::string& wanted) {
   auto running = RunningLayout::lock(places);
   if (!running) {
     return refuse(running.error().message);
+  }
+  if (const int status = status_of_step(running->require_no_drill()); status != 0) {
+    return status;
   }
   const std::string before = running_layout(places);
   if (before == wanted && !running->is_unfinished()) {

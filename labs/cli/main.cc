@@ -12,6 +12,7 @@
 #include "labs/cli/author_commands.h"
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
+#include "labs/cli/drill_command.h"
 #include "labs/cli/layouts.h"
 #include "labs/cli/page_commands.h"
 #include "labs/cli/python_client.h"
@@ -286,6 +287,9 @@ int main(int argc, char** argv) {
       first == "_inside") {  // the sandbox's own steps (labs/grader/sandbox/sandbox.h)
     const std::vector<std::string> words(argv + 2, argv + argc);
     return first == "_guard" ? kraftlab::guard(words) : kraftlab::become_enclosed(words);
+  }
+  if (first == "drill") {
+    return kraftlab::run_drill_command({argv + 2, argv + argc});
   }
   for (const auto commands : {kraftlab::broker_commands(), kraftlab::console_commands(), kraftlab::page_commands(),
                               kraftlab::author_commands()}) {

@@ -87,7 +87,7 @@ def checkout(tmp_path):
     if os.geteuid() == 0:
         subprocess.run(["chown", "-R", "1234:1234", made], check=True)
     shutil.copytree(DIST, built / "kafka", symlinks=True)
-    for program in ("kraftlab", "kraftlab-proxy", "kraftlab-links"):
+    for program in ("kraftlab", "kraftlab-proxy", "kraftlab-links", "kraftlab-shop"):
         shutil.copy(BUILD / program, built)
     for what in ("distribution", "kraftlab"):
         (built / f".built-{what}").touch()

@@ -210,3 +210,11 @@ def test_a_sandboxed_program_cannot_read_the_installed_solutions(shell, tree):
     program.write_text(f"#!/bin/sh\n{guard}\n{(ROOT / SOLUTION).read_text()}")
     program.chmod(0o755)
     assert "PASS  01" in shell(".lab/venv/bin/kraftlab grade 01 --sandbox --solution mine")
+
+
+def test_the_commands_of_a_drills_review_repair_it(shell):
+    started = shell(f"kraftlab drill start porto --port {nodes.free_block(6)}")
+    review = shell("kraftlab drill review --give-up --json")
+    assert "./lab" not in started + review + shell("kraftlab drill hint; kraftlab drill --help")
+    [repair] = [section for section in json.loads(review)["sections"] if section["id"] == "repair"]
+    shell("\n".join(['eval "$(kraftlab env)"', *repair["commands"], "until kraftlab drill check; do :; done"]))

@@ -76,7 +76,7 @@ def release(tmp_path_factory):
         (folder / name).symlink_to(ROOT / name)
     shutil.copytree(DIST, folder / "build/kafka", symlinks=True)
     shutil.copytree(BUILD / "locale", folder / "build/locale")
-    for name in ("kraftlab", "kraftlab-links", "kraftlab-proxy", "libkraftlab-names.so"):
+    for name in ("kraftlab", "kraftlab-links", "kraftlab-proxy", "kraftlab-shop", "libkraftlab-names.so"):
         shutil.copy(BUILD / name, folder / "build")
     programs = [path for path in (folder / "build").rglob("*")
                 if path.is_file() and path.read_bytes()[:4] == b"\x7fELF"]

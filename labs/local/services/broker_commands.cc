@@ -186,6 +186,7 @@ Result<int> up(const Places& places, const Arguments& arguments) {
   const uint16_t port = TRY(port_argument(arguments));
   const bool is_secure = has_secure_option(arguments);
   auto layout = TRY(RunningLayout::lock(places));
+  TRY(layout.require_no_drill());
   TRY(check_cluster_ports(places, port));
   layout.end_switch();  // these options replace those of an interrupted switch
   if (!find_broker(places) && (is_secure || is_broker_secure(places))) {

@@ -88,6 +88,10 @@ std::vector<std::string> cluster_report(const Places& places) {
   if (!has_cluster_processes(folder)) {
     return {};
   }
+  if (is_drill_active(places)) {  // its faults are for the learner to find
+    return {adapted("A drill is running on {}. See ./lab drill status.", cluster_bootstrap(places)),
+            adapted("To return to your own brokers: ./lab drill end")};
+  }
   const int size = cluster_size(folder);
   std::vector<std::string> lines = cluster_faults(places);
   lines.insert(lines.begin(),

@@ -45,6 +45,9 @@ bool is_broker_secure(const Places& places) {
 }
 
 fs::path cluster_folder(const Places& places) {
+  if (is_drill_active(places)) {
+    return drill_folder(places);
+  }
   return places.state /
          (read_file(places.state / "layout") == "two-brokers" ? "two-brokers" : "cluster");
 }
@@ -69,8 +72,8 @@ std::string cluster_bootstrap(const Places& places) {
   }
 }
 
-std::array<fs::path, 2> cluster_folders(const Places& places) {
-  return {places.state / "cluster", places.state / "two-brokers"};
+std::array<fs::path, 3> cluster_folders(const Places& places) {
+  return {places.state / "cluster", places.state / "two-brokers", drill_folder(places)};
 }
 
 int cluster_size(const fs::path& folder) {
@@ -96,7 +99,7 @@ bool has_cluster_processes(const fs::path& folder) {
       return true;
     }
   }
-  return find_relay(folder).has_value();
+  return find_relay(folder) || !running_shop_services(folder).empty();
 }
 
 Result<std::string> ask_relay(const fs::path& folder, const std::string& order) {
@@ -111,6 +114,31 @@ Result<std::string> ask_relay(const fs::path& folder, const std::string& order) 
                        fmt::format("the relay refused \"{}\": {}", order, said));
   }
   return said;
+}
+
+fs::path drill_folder(const Places& places) {
+  return places.state / "drill";
+}
+
+bool is_drill_active(const Places& places) {
+  std::error_code is_unreadable;
+  return fs::exists(drill_folder(places) / "active", is_unreadable);
+}
+
+std::optional<Process> find_shop_service(const fs::path& folder, const std::string& name) {
+  return find_daemon(folder / "shop" / (name + ".pid"), std::string("kraftlab-shop") + '\0' + name,
+                     folder / "shop");
+}
+
+std::vector<std::string> running_shop_services(const fs::path& folder) {
+  std::vector<std::string> names;
+  std::error_code has_no_shop;
+  for (const auto& entry : fs::directory_iterator(folder / "shop", has_no_shop)) {
+    if (entry.path().extension() == ".pid" && find_shop_service(folder, entry.path().stem())) {
+      names.push_back(entry.path().stem());
+    }
+  }
+  return names;
 }
 
 fs::path console_folder(const Places& places) {

@@ -4,6 +4,7 @@
 //              registry.log, registry.pid
 //   console/   url, token, options, log, pid
 //   cluster/, two-brokers/   the nodes of ./lab cluster and ./lab switch (cluster.h)
+//   drill/     the nodes of ./lab drill, and in shop/ a NAME.pid for each of its services
 //   layout, switched, switching   see running_layout.h
 //
 // Every release keeps them there, and finds the processes that an earlier one started.
@@ -14,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "labs/local/os/places.h"
 #include "labs/local/os/process.h"
@@ -28,19 +30,26 @@ std::string broker_address(const Places& places);
 bool is_broker_secure(const Places& places);
 inline constexpr std::string_view secure_properties_head = "# Written by ./lab up --secure;";
 
-// Of the cluster that was started last.
+// Of the active drill, or else of the cluster that was started last.
 std::filesystem::path cluster_folder(const Places& places);
 bool is_cluster_running(const Places& places);
 bool is_cluster_secure(const Places& places);
 std::string cluster_bootstrap(const Places& places);
 
 // Of any cluster, by its folder.
-std::array<std::filesystem::path, 2> cluster_folders(const Places& places);
+std::array<std::filesystem::path, 3> cluster_folders(const Places& places);
 int cluster_size(const std::filesystem::path& folder);  // 0: the folder has no cluster
 std::optional<Process> find_node(const std::filesystem::path& folder, int node);
 std::optional<Process> find_relay(const std::filesystem::path& folder);
-bool has_cluster_processes(const std::filesystem::path& folder);  // the relay, or a node
+bool has_cluster_processes(const std::filesystem::path& folder);  // the relay, a node or a service
 Result<std::string> ask_relay(const std::filesystem::path& folder, const std::string& order);
+
+std::filesystem::path drill_folder(const Places& places);
+// A drill was started, and nothing has ended it. After a reboot it is active without any process.
+bool is_drill_active(const Places& places);
+std::optional<Process> find_shop_service(const std::filesystem::path& folder,
+                                         const std::string& name);
+std::vector<std::string> running_shop_services(const std::filesystem::path& folder);
 
 std::filesystem::path console_folder(const Places& places);
 std::optional<Process> find_console(const Places& places);

@@ -52,10 +52,20 @@ void stop_nodes(const fs::path& folder) {
   }
 }
 
+// The shop has no data that outlives its drill, so its services need no time to finish.
+void kill_shop(const fs::path& folder) {
+  for (const std::string& name : running_shop_services(folder)) {
+    if (auto service = find_shop_service(folder, name)) {
+      await_end_or_kill(*service, folder / "shop" / (name + ".pid"), steady_clock::now());
+    }
+  }
+}
+
 // False if nothing ran there.
 bool stop_cluster_in(const fs::path& folder) {
   stop_registry(folder);
   const bool was_running = has_cluster_processes(folder);
+  kill_shop(folder);
   if (was_running) {
     (void)replace_file(folder / "unfinished", "");  // a full disk must not prevent the stop
   }
@@ -69,6 +79,7 @@ bool stop_cluster_in(const fs::path& folder) {
     await_end_or_kill(*relay, folder / "links.pid", steady_clock::now() + broker_stop_max);
   }
   fs::remove(folder / "unfinished");
+  fs::remove(folder / "active");
   return was_running;
 }
 
@@ -124,6 +135,23 @@ Result<> RunningLayout::mark_switched() {
   return replace_file(places_.state / "switched", "");
 }
 
+Result<> RunningLayout::begin_drill(const std::string& attempt) {
+  TRY(replace_file(drill_folder(places_) / "unfinished", ""));
+  return replace_file(drill_folder(places_) / "active", attempt + "\n");
+}
+
+Result<> RunningLayout::require_no_drill() {
+  if (!is_drill_active(places_)) {
+    return {};
+  }
+  if (has_cluster()) {
+    return refusal("a drill is running in place of your brokers",
+                   adapted("end it first: ./lab drill end"));
+  }
+  stop_cluster_in(drill_folder(places_));
+  return {};
+}
+
 bool RunningLayout::is_unfinished() const {
   return fs::exists(places_.state / "switching") ||
          fs::exists(cluster_folder(places_) / "unfinished");
@@ -134,7 +162,7 @@ bool RunningLayout::has_cluster() const {
 }
 
 bool RunningLayout::has_switched_cluster() const {
-  return fs::exists(places_.state / "switched") && has_cluster();
+  return (fs::exists(places_.state / "switched") || is_drill_active(places_)) && has_cluster();
 }
 
 std::vector<fs::path> RunningLayout::stop_leftovers() {

@@ -4,6 +4,7 @@
 //   layout              "cluster" or "two-brokers": the folder of the cluster that was started last
 //   switched            exists if ./lab switch started that cluster
 //   switching           exists during ./lab switch, with the options that it keeps
+//   drill/active        exists from the start of a drill until its cluster is stopped
 //   FOLDER/unfinished   exists while all nodes of a cluster start or stop
 //
 // The lock is a flock() on the directory. It needs no disk space, it ends with its process, and no
@@ -13,6 +14,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -45,11 +47,17 @@ class RunningLayout {
   void end_cluster_start();
   kafka::Result<> mark_switched();
 
+  // From now on, the commands mean the drill's cluster. `attempt` differs for each start.
+  kafka::Result<> begin_drill(const std::string& attempt);
+  // Fails while a drill runs. Ends a drill that has lost its processes, as after a reboot.
+  kafka::Result<> require_no_drill();
+
   // A switch, or a start or stop of all nodes, was interrupted or has failed.
   [[nodiscard]] bool is_unfinished() const;
   // Whether any of its processes runs.
   [[nodiscard]] bool has_cluster() const;
-  // A cluster of ./lab switch takes the broker's place. One of ./lab cluster runs beside it.
+  // A cluster of ./lab switch or ./lab drill takes the broker's place. One of ./lab cluster runs
+  // beside it.
   [[nodiscard]] bool has_switched_cluster() const;
 
   // These two return the folders in which they stopped a process. Leftovers are the processes of an

@@ -32,7 +32,11 @@ void print_stopped(const Places& places, const fs::path& data, const std::string
 
 void print_stopped_clusters(const Places& places, const std::vector<fs::path>& folders) {
   for (const fs::path& folder : folders) {
-    print_stopped(places, folder, start_words(places, folder));
+    if (folder == drill_folder(places)) {
+      fmt::print("The drill has ended. The data of your own brokers is unchanged.\n");
+    } else {
+      print_stopped(places, folder, start_words(places, folder));
+    }
   }
 }
 
@@ -74,7 +78,8 @@ struct ResetPlan {
 };
 
 // The data of what ./lab down stops. If nothing runs, that of the broker which ./lab up starts.
-Result<ResetPlan> plan_reset(const RunningLayout& layout) {
+Result<ResetPlan> plan_reset(RunningLayout& layout) {
+  TRY(layout.require_no_drill());
   const Places& places = layout.places();
   const bool has_broker = find_broker(places).has_value();
   const bool is_switched = layout.has_switched_cluster();
@@ -98,7 +103,7 @@ std::string folders_in(const Places& places, const ResetPlan& plan) {
 }
 
 Result<ResetPlan> lock_and_plan_reset(const Places& places) {
-  const auto layout = TRY(RunningLayout::lock(places));
+  auto layout = TRY(RunningLayout::lock(places));
   return plan_reset(layout);
 }
 
@@ -154,10 +159,14 @@ Result<int> stop_or_reset_cluster(const Places& places, bool deletes_data) {
     return 0;
   }
   auto layout = TRY(RunningLayout::lock(places));
+  if (deletes_data && is_drill_active(places)) {  // the user may mean the drill's nodes
+    return refusal("nothing was deleted, because a drill is active",
+                   adapted("end it first: ./lab drill end"));
+  }
   stop_console(places);
   layout.end_switch();
-  layout.stop_clusters();
   const fs::path folder = cluster_folder(places);
+  layout.stop_clusters();
   if (cluster_size(folder) == 0) {
     fmt::print("{}\n", none);
   } else if (deletes_data) {

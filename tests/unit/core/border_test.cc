@@ -101,7 +101,7 @@ const std::vector<std::vector<std::string>> lab_rooms = {
     {"local", "os", "services", "cluster"}, {"http"}, {"schema_registry"},
     {"grader", "language", "course", "model", "diagnoses", "verdict", "story", "compose", "sandbox",
      "run", "proxy", "declarative"},
-    {"cli", "modernize"}, {"classroom"}, {"testing"}, {"console"}};
+    {"cli", "modernize"}, {"classroom"}, {"testing"}, {"drills", "rules", "shop", "engine"}, {"console"}};
 
 bool may_include_in_labs(std::string_view file, std::string_view included) {
   const auto rank = [](const fs::path& path) {

@@ -1,0 +1,69 @@
+// The drills and their texts, from the files in labs/drills/catalog. labs/drills/README.md describes
+// the format.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "labs/drills/engine/error.h"
+#include "labs/drills/rules/verdict.h"
+#include "labs/local/os/places.h"
+
+namespace kraftlab::drills {
+
+// Replaces each {name} that is a variable, also in the values that it inserts.
+std::string expanded(std::string text, const Variables& variables);
+
+// The texts that no single drill has, in the user's language.
+class Texts {
+ public:
+  static DrillResult<Texts> load(const Places& places);
+
+  // `key` is a path in texts.toml, such as "errors.usage.what".
+  std::string operator()(const std::string& key, const Variables& variables = {}) const;
+
+ private:
+  Variables by_key_;
+};
+
+struct ServiceDefinition {
+  std::string name;
+  std::string about;
+  std::vector<std::string> settings;  // NAME=VALUE
+};
+
+struct ReviewSection {
+  std::string id;
+  std::string text;
+  std::vector<std::string> commands;
+  std::string finding;  // the code of the finding that a shortcut causes
+};
+
+// With the choices of one seed, in the user's language.
+struct Drill {
+  std::string name;
+  std::string complaint;
+  int64_t difficulty = 0;
+  int64_t minutes = 0;
+  bool ends_course = false;
+  std::string ticket;
+  std::string task;
+  std::vector<std::string> rules;
+  std::vector<std::string> hints;
+  std::vector<ReviewSection> review;
+
+  std::string node_settings;
+  std::vector<ServiceDefinition> services;
+  std::vector<std::string> setup;  // setup.h lists the steps
+  std::vector<Guard> guards;
+  std::map<std::string, std::string> violations;  // the text of a finding, by the guard's code
+};
+
+// `known` has the variables that do not follow from the seed: the paths, and what the setup found.
+DrillResult<Drill> load_drill(const Places& places, const std::string& name, uint64_t seed,
+                              const Variables& known = {});
+// From easy to hard, each with the seed 0.
+DrillResult<std::vector<Drill>> load_drills(const Places& places);
+
+}  // namespace kraftlab::drills

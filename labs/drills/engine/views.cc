@@ -1,0 +1,184 @@
+#include "labs/drills/engine/views.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <set>
+
+#include "labs/cli/command_kit.h"
+#include "labs/drills/engine/lifecycle.h"
+#include "labs/drills/engine/services.h"
+#include "labs/local/os/installation.h"
+
+namespace kraftlab::drills {
+namespace {
+
+constexpr int64_t history_s = 600;
+constexpr int64_t history_step_s = 10;
+
+std::string state_name(State state) {
+  constexpr std::array names = {"ok", "not-yet", "harmed"};
+  return names.at(std::to_underlying(state));
+}
+
+// ./lab becomes the installed command. The links stay relative, because the console resolves them.
+std::string with_command(const std::string& text) {
+  const auto& installed = installation();
+  return installed ? adapted_text({.command = installed->command, .root = "/dev/null"}, text)
+                   : text;
+}
+
+Json with_commands(const std::vector<std::string>& texts) {
+  Json all = Json::array();
+  for (const std::string& text : texts) {
+    all.push_back(with_command(text));
+  }
+  return all;
+}
+
+Json summary_of(const Drill& drill, const Texts& texts) {
+  return {{"name", drill.name},
+          {"complaint", drill.complaint},
+          {"title", texts("complaints." + drill.complaint)},
+          {"difficulty", drill.difficulty},
+          {"minutes", drill.minutes},
+          {"ends_course", drill.ends_course}};
+}
+
+void add_numbers(const Attempt& attempt, Json& view) {
+  const Ledger ledger = read_ledger(attempt.shop());
+  const int64_t now_ms = kafka::wall_clock_ms();
+  const auto [confirmed, failing, shipped, waiting] = ledger.numbers_at(now_ms);
+  view["numbers"] = {
+      {"confirmed", confirmed}, {"failing", failing}, {"shipped", shipped}, {"waiting", waiting}};
+  const auto first = ledger.orders.find(first_order_number);
+  const int64_t opened_ms =
+      first == ledger.orders.end() ? now_ms : first->second.placed_ms.value_or(now_ms);
+  view["history"] = Json::array();
+  for (int64_t ago_s = history_s; ago_s >= 0; ago_s -= history_step_s) {
+    if (now_ms - (ago_s - history_step_s) * 1000 > opened_ms) {
+      const ShopNumbers then = ledger.numbers_at(now_ms - ago_s * 1000);
+      view["history"].push_back(
+          {{"ago_s", ago_s}, {"failing", then.failing}, {"waiting", then.waiting}});
+    }
+  }
+}
+
+std::string finding_text(const Attempt& attempt, const Finding& finding, const Texts& texts) {
+  const Variables numbers = {{"value", std::to_string(finding.value)},
+                             {"example", std::to_string(finding.example)}};
+  if (finding.is_unread) {
+    return texts("findings.unread");
+  }
+  if (attempt.drill.violations.contains(finding.code)) {
+    return expanded(attempt.drill.violations.at(finding.code), numbers);
+  }
+  return texts(fmt::format("findings.{}.{}", finding.code, state_name(finding.state)), numbers);
+}
+
+}  // namespace
+
+DrillResult<Json> list_view(const Places& places, const Texts& texts) {
+  const Progress progress = progress_of(places);
+  const auto attempt = Attempt::load_running(places);
+  Json view = {{"drills", Json::array()},
+               {"complaints", Json::array()},
+               {"running", attempt ? Json(attempt->drill.name) : Json()}};
+  std::set<std::string> complaints;
+  const auto drills = TRY(load_drills(places));
+  for (const Drill& drill : drills) {
+    Json row = summary_of(drill, texts);
+    row["passed"] = progress.passed(progress_name(drill.name));
+    if (complaints.insert(drill.complaint).second) {
+      view["complaints"].push_back({{"id", drill.complaint}, {"title", row["title"]}});
+    }
+    view["drills"].push_back(row);
+  }
+  return view;
+}
+
+Json status_view(const Attempt& attempt, const Texts& texts) {
+  const Drill& drill = attempt.drill;
+  const auto verdict = attempt.last_verdict();
+  Json view = summary_of(drill, texts);
+  view.update(hints_view(attempt));
+  view.update(
+      Json{{"state", attempt.is_running() ? "running" : "interrupted"},
+           {"seed", attempt.seed},
+           {"ticket", with_command(drill.ticket)},
+           {"task", with_command(drill.task)},
+           {"rules", with_commands(drill.rules)},
+           {"bootstrap", attempt.bootstrap()},
+           {"commands", with_commands({R"sh(eval "$(./lab env)")sh",
+                                       "kafka-topics.sh --bootstrap-server $BOOTSTRAP --list"})},
+           {"folder", short_path(attempt.places, attempt.folder())},
+           {"last_check", verdict ? verdict_view(attempt, *verdict, texts) : Json()},
+           {"review_open", is_review_open(attempt)}});
+  for (int node = 1; node <= drill_nodes; ++node) {
+    view["metrics"].push_back(
+        fmt::format("http://127.0.0.1:{}/metrics", attempt.metrics_port(node)));
+  }
+  for (const ServiceDefinition& service : drill.services) {
+    view["services"].push_back(service_view(attempt, service));
+  }
+  add_numbers(attempt, view);
+  return view;
+}
+
+Json verdict_view(const Attempt& attempt, const DrillVerdict& verdict, const Texts& texts) {
+  const std::string name = verdict.state == State::Ok ? "passed" : state_name(verdict.state);
+  const bool is_unrecorded = verdict.state == State::Ok && attempt.has_given_up();
+  Json view = {{"verdict", name},
+               {"headline", texts("verdicts." + name + ".headline")},
+               {"advice", texts("verdicts." + name + (is_unrecorded ? ".unrecorded" : ".advice"))}};
+  bool has_unread = false;
+  for (const Finding& finding : verdict.findings) {
+    if (finding.is_unread && std::exchange(has_unread, true)) {
+      continue;  // all of them have the same text
+    }
+    view["findings"].push_back({{"code", finding.is_unread ? "unread" : finding.code},
+                                {"state", state_name(finding.state)},
+                                {"text", finding_text(attempt, finding, texts)}});
+  }
+  return view;
+}
+
+Json hints_view(const Attempt& attempt) {
+  std::vector<std::string> shown = attempt.drill.hints;
+  shown.resize(std::min(shown.size(), attempt.hints_shown()));
+  return {{"hints", with_commands(shown)}, {"hints_total", attempt.drill.hints.size()}};
+}
+
+Json review_view(const Attempt& attempt, const Texts& texts) {
+  Json sections = Json::array();
+  for (const ReviewSection& section : attempt.drill.review) {
+    sections.push_back({{"id", section.id},
+                        {"title", texts("review." + section.id)},
+                        {"text", with_command(section.text)},
+                        {"commands", with_commands(section.commands)}});
+    if (!section.finding.empty()) {
+      sections.back()["finding"] = section.finding;
+    }
+  }
+  return {{"sections", sections}};
+}
+
+Json service_view(const Attempt& attempt, const ServiceDefinition& service) {
+  return {{"name", service.name},
+          {"state", service_state(attempt, service.name)},
+          {"about", service.about}};
+}
+
+Json error_view(const DrillError& error, const Texts& texts) {
+  const std::string key = "errors." + error.code;
+  return {{"code", error.code},
+          {"error", texts(key + ".what", error.variables)},
+          {"next", with_command(texts(key + ".next", error.variables))}};
+}
+
+bool is_review_open(const Attempt& attempt) {
+  const auto verdict = attempt.last_verdict();
+  return attempt.has_given_up() || (verdict && verdict->state != State::NotYet);
+}
+
+}  // namespace kraftlab::drills
