@@ -1,16 +1,21 @@
 """From ./lab up along the path, without a terminal."""
 
 import re
+import tomllib
 
 import pytest
-from experiment_page import SLOW, button, picture
+from drill_steps import solve_last_drill
+from experiment_page import SLOW, button, picture, walk_to_end
+from lab_page import BLUE_BUTTON, click_blue_button, take_to_pass
 from playwright.sync_api import expect
 
 from support import nodes
 from support.folders import ROOT
+from support.grading import kraftlab
 from support.lab_script import Lab
 
 pytestmark = pytest.mark.long
+PATH = [step for part in tomllib.loads((ROOT / "labs/chapters.toml").read_text())["path"] for step in part["steps"]]
 
 
 @pytest.fixture
@@ -36,6 +41,30 @@ def type_file(page, name, text):
     page.locator(".code-area > *").click()
     page.keyboard.press("Control+a")
     page.keyboard.insert_text(text)
+
+
+@pytest.mark.timeout(2400)
+def test_the_blue_buttons_lead_through_the_whole_path_in_python(page, tmp_path):
+    blue = page.locator(BLUE_BUTTON)
+    for at, step in enumerate(PATH, 1):
+        expect(page.get_by_role("banner")).to_contain_text(f"{at} of {len(PATH)}")
+        if step == "start-experiment":
+            click_blue_button(page, "Send")
+            click_blue_button(page, "Read the topic")
+        elif step.endswith("-experiment"):
+            walk_to_end(page)
+        elif step.startswith("drill-"):
+            solve_last_drill(page)
+        else:
+            expect(page.get_by_role("radio")).to_have_count(0 if at > PATH.index("01") + 1 else 5)
+            click_blue_button(page, "Start the lab")
+            expect(blue).to_have_text(["Go to step 1"])
+            take_to_pass(page, step)
+        picture(page, f"path-{at}")
+        expect(blue).to_have_text([re.compile("^Next: " if at < len(PATH) else "^See what you can do now")])
+        blue.click()
+    expect(page.get_by_role("heading", level=1)).to_have_text("You have finished the path")
+    assert f"The path: {len(PATH)} of {len(PATH)} done" in kraftlab(tmp_path / "the state", "list").stdout
 
 
 def test_a_first_step_is_run_and_turns_green(page):
