@@ -14,10 +14,10 @@
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
-#include <random>
 #include <string>
 #include <vector>
 
+#include "broker/base/text.h"
 #include "broker/client/config_file.h"
 #include "labs/console/console.h"
 #include "labs/local/os/text_file.h"
@@ -38,18 +38,13 @@ struct Options {
   std::optional<std::string> command_config;
 };
 
-std::string new_token() {
+std::string token_of_start(std::string_view key) {
   if (const char* kept = std::getenv("KRAFTLAB_CONSOLE_TOKEN"); kept != nullptr && *kept != '\0') {
     const std::string token = kept;
     unsetenv("KRAFTLAB_CONSOLE_TOKEN");  // a learner's program must not inherit it
     return token;
   }
-  std::random_device device;  // the kernel's
-  std::string token;
-  for (int i = 0; i < 4; ++i) {
-    token += fmt::format("{:08x}", device());
-  }
-  return token;
+  return new_token(key);
 }
 
 bool is_loopback(const std::string& address) {
@@ -112,6 +107,16 @@ void keep(const std::filesystem::path& state, const char* name, const std::strin
   }
 }
 
+// The key outlasts the console, so that the next one recognizes this one's token.
+std::string token_key(const std::filesystem::path& state) {
+  std::string key(kafka::trim(state.empty() ? "" : read_file(state / "console/key")));
+  if (key.empty()) {
+    key = new_token_key();
+    keep(state, "key", key);
+  }
+  return key;
+}
+
 kafka::NetworkConfig security_in(const std::string& path) {
   auto security = kafka::read_security_config(path);
   if (!security) {
@@ -131,14 +136,20 @@ void run(const Options& options) {
   Console console(context, std::move(plan));
   web::HttpServer server(context, console, browsers_max);
   const uint16_t port = listen(server, options);
-  const std::string token = options.no_token ? "" : new_token();
+  const std::string key = token_key(options.plan.state);
+  const std::string token = options.no_token ? "" : token_of_start(key);
   const std::string host =
       options.address.contains(':') ? fmt::format("[{}]", options.address) : options.address;
   std::vector<std::string> names = {host};
   if (is_everywhere) {
     names = names_of_machine();
   }
-  console.set_gate({.names = names, .port = port, .token = token, .read_only = options.plan.read_only, .is_local = is_local});
+  console.set_gate({.names = names,
+                    .port = port,
+                    .token = token,
+                    .key = key,
+                    .read_only = options.plan.read_only,
+                    .is_local = is_local});
   server.serve();
   const std::string address = fmt::format("http://{}:{}{}", is_local ? host : names.back(), port,
                                           is_local || token.empty() ? "" : "/?token=" + token);

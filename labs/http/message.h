@@ -56,6 +56,7 @@ struct Caller {
   std::string_view content_type;
   bool upgrades = false;  // to a WebSocket
   std::string_view authorization = {};
+  int socket = -1;  // the descriptor of the request's connection
 };
 
 // Splits and decodes a request's target. Refuses with 400 what is not a path with an optional query,

@@ -177,7 +177,8 @@ class Session {
                         .cookie = header_of(parser, http::field::cookie),
                         .content_type = header_of(parser, http::field::content_type),
                         .upgrades = upgrades,
-                        .authorization = header_of(parser, http::field::authorization)};
+                        .authorization = header_of(parser, http::field::authorization),
+                        .socket = stream_.socket().native_handle()};
     if (auto redirection = application_.admit(request, caller)) {
       answer = std::move(*redirection);
     }

@@ -3,6 +3,7 @@
 import json
 import os
 import shutil
+import socket
 
 import pytest
 
@@ -43,6 +44,43 @@ def test_without_the_token_no_file_is_read_or_written(course):
     assert files(course) == before
     assert (course.state / "console/token").stat().st_mode & 0o077 == 0
     assert course.token.encode() not in course.ask("GET", "/api/console").body
+
+
+def test_an_earlier_token_counts_only_for_the_same_state_and_key(tmp_path):
+    def status_in(state, token, *options):
+        with CourseConsole(state, *options) as course:
+            assert course.token != token
+            return course.ask("GET", FILES, Authorization=f"Bearer {token}").status
+
+    with CourseConsole(tmp_path) as course:
+        course.order("start")
+        earlier = course.token
+    assert (tmp_path / "console/key").stat().st_mode & 0o077 == 0
+    assert status_in(tmp_path, earlier) == 200
+    assert status_in(tmp_path, earlier[::-1]) == 401
+    assert status_in(tmp_path, earlier, "--address", "0.0.0.0") == 401
+    assert status_in(tmp_path / "other", earlier) == 401
+    (tmp_path / "console/key").unlink()
+    assert status_in(tmp_path, earlier) == 401
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can make a socket of another user")
+def test_another_user_cannot_edit_with_an_earlier_token(tmp_path):
+    def status_for_nobody(course, token):
+        with socket.socket() as connection:
+            os.fchown(connection.fileno(), 65534, -1)  # the kernel names this user as the socket's owner
+            connection.connect(("127.0.0.1", course.port))
+            head = f"GET {FILES} HTTP/1.1\r\nHost: {course.host}\r\nAuthorization: Bearer {token}\r\n\r\n"
+            connection.sendall(head.encode())
+            with connection.makefile("rb") as response:
+                return int(response.readline().split()[1])
+
+    with CourseConsole(tmp_path) as course:
+        course.order("start")
+        earlier = course.token
+    with CourseConsole(tmp_path) as course:
+        assert status_for_nobody(course, earlier) == 401
+        assert status_for_nobody(course, course.token) == 200  # as through a port that another user forwards
 
 
 @pytest.mark.parametrize("option, status", [("--read-only", 403), ("--no-token", 401)])

@@ -267,7 +267,7 @@ def test_a_graded_run_is_listed_and_shown(tmp_path):
         evidence = (tmp_path / "runs" / run["id"] / "evidence").read_bytes()
         answer = console.ask("POST", "/api/runs/read", evidence, Content_Type="application/octet-stream")
         assert json.loads(answer.body)["entries"] == shown["entries"]
-        assert {file.name for file in (tmp_path / "console").iterdir()} == {"token", "url"}  # nothing is kept
+        assert {file.name for file in (tmp_path / "console").iterdir()} == {"key", "token", "url"}  # no upload is kept
         refused = console.ask("POST", "/api/runs/read", b"no evidence", Content_Type="application/octet-stream")
         assert refused.status == 404 and b"not an evidence file" in refused.body
         assert console.json("GET", "/api/runs/01-missing", status=404)["error"]

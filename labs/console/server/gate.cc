@@ -1,16 +1,37 @@
 #include "labs/console/server/gate.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <random>
 
 #include "broker/core/security/sha2.h"
+#include "labs/console/server/peer_user.h"
 #include "protocol/record_batch.h"
 
 namespace kraftlab::console {
 namespace {
 
 constexpr std::string_view cookie_name = "kraftlab-token=";
+constexpr size_t half_token_digits = 16;
+
+std::string random_hex_digits(size_t count) {
+  std::random_device device;  // the kernel's
+  std::string digits;
+  while (digits.size() < count) {
+    digits += fmt::format("{:08x}", device());
+  }
+  return digits.substr(0, count);
+}
+
+std::string signed_token(std::string_view key, std::string_view random_half) {
+  const kafka::Bytes signature =
+      kafka::hmac(kafka::Sha2::Sha256, kafka::bytes_of(key), random_half);
+  return std::string(random_half) +
+         fmt::format("{:02x}", fmt::join(signature, "")).substr(0, half_token_digits);
+}
 
 bool shows_only(const Request& request) {
   return request.path == std::vector<std::string>{"api", "runs", "read"};
@@ -30,6 +51,19 @@ std::string path_text(const Request& request) {
 }
 
 }  // namespace
+
+std::string new_token_key() {
+  return random_hex_digits(4 * half_token_digits);
+}
+
+std::string new_token(std::string_view key) {
+  return signed_token(key, random_hex_digits(half_token_digits));
+}
+
+bool Gate::is_earlier_token(std::string_view text) const {
+  const std::string expected = signed_token(plan_.key, text.substr(0, half_token_digits));
+  return !plan_.key.empty() && kafka::same_secret(kafka::bytes_of(text), kafka::bytes_of(expected));
+}
 
 bool Gate::is_token(std::string_view text) const {
   return kafka::same_secret(kafka::bytes_of(text), kafka::bytes_of(plan_.token));
@@ -59,9 +93,11 @@ bool Gate::has_token(std::string_view cookies) const {
 
 bool Gate::is_learner(const Caller& caller) const {
   constexpr std::string_view scheme = "Bearer ";
-  const bool is_given = caller.authorization.starts_with(scheme) &&
-                        is_token(caller.authorization.substr(scheme.size()));
-  return !plan_.token.empty() && (is_given || has_token(caller.cookie));
+  const std::string_view given =
+      caller.authorization.starts_with(scheme) ? caller.authorization.substr(scheme.size()) : "";
+  return !plan_.token.empty() &&
+         (is_token(given) || has_token(caller.cookie) ||
+          (plan_.is_local && is_earlier_token(given) && user_of_peer(caller.socket) == geteuid()));
 }
 
 std::optional<Answer> Gate::check(const Request& request, const Caller& caller) const {

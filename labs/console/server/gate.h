@@ -8,6 +8,16 @@
 //   a learner's files        that token also on loopback, where every user of the machine can ask. It is
 //                            in `Authorization` there: a cookie would also go to other users' ports
 //
+// Each start has a new token, but a bookmark has to keep its editor. While the console is down,
+// another user can listen on its port, and take the token that the browser has stored. Whoever can
+// edit can run code as the learner, so an earlier token is not enough. It counts only on loopback,
+// and only if the kernel says that the connection comes from the console's own user (peer_user.h).
+// That user alone is not enough either: `ssh -L` connects as the learner for everyone at its far end.
+//
+// Two gaps remain. Someone who has taken an earlier token and can also use such a forwarded port can
+// edit; deleting console/key ends that. And a page that another user has served on this port has the
+// console's origin for as long as it stays open, so it can do all that the learner's page can.
+//
 // --read-only refuses every POST and DELETE but the ones that only show a run.
 #pragma once
 
@@ -21,12 +31,17 @@
 
 namespace kraftlab::console {
 
+std::string new_token_key();
+// 32 hexadecimal digits: a random half, and its signature. An earlier token tells nothing about it.
+std::string new_token(std::string_view key);
+
 class Gate {
  public:
   struct Plan {
     std::vector<std::string> names;  // besides 127.0.0.1, localhost and [::1]
     uint16_t port = 0;
     std::string token;  // empty: nobody needs one, and nobody can prove to be the learner
+    std::string key;    // has signed the earlier tokens
     bool read_only = false;
     bool is_local = false;  // only a learner's files need the token
   };
@@ -41,6 +56,7 @@ class Gate {
   bool is_ours(std::string_view host) const;
   bool has_token(std::string_view cookies) const;
   bool is_token(std::string_view text) const;
+  bool is_earlier_token(std::string_view text) const;
 
   Plan plan_;
 };
