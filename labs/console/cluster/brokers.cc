@@ -113,7 +113,10 @@ json links_of(const LocalNodes& local) {
   return links;
 }
 
-ReplicationState look_at(Replication& replication, const LocalNodes& local) {
+ReplicationState look_at(Replication& replication, const LocalNodes& local, bool only_nodes) {
+  if (only_nodes) {
+    return local.nodes.empty() ? replication.look_at_nodes() : ReplicationState{};
+  }
   std::map<int32_t, HostPort> known;
   std::set<int32_t> left_out;
   for (const json& node : local.nodes) {
@@ -186,7 +189,7 @@ json describe_cluster(KafkaCalls& client, Replication& replication,
   if (is_local) {
     client.set_bootstrap(in_order_of_use(local));
   }
-  const ReplicationState state = look_at(replication, local);
+  const ReplicationState state = look_at(replication, local, request.query.contains("nodes"));
   // The nodes of ./lab cluster can be shown, and started again, even if none of them answers.
   if (!is_local && state.survey.refusal) {
     throw Refusal(*state.survey.refusal);

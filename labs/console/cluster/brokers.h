@@ -13,6 +13,7 @@
 namespace kraftlab::console {
 
 // `program`: kraftlab, which knows the nodes of ./lab cluster; empty: they are not that.
+// With ?nodes, the response says only which nodes run, and causes no traffic between them.
 json describe_cluster(KafkaCalls& client, Replication& replication, const std::filesystem::path& program, const Request& request);
 
 // kill, pause, resume, revive, cut or heal, with {"node", "other"}. Returns the command that does the

@@ -15,13 +15,14 @@ namespace {
 
 constexpr int32_t answer_ms_max = 10'000;
 constexpr const char* start_a_broker = "start one: ./lab up";
+constexpr const char* restore_the_nodes = "./lab status says how to restore the cluster's nodes";
 
 bool is_denial(kafka::ErrorCode code) {
   return kafka::name(code).ends_with("_AUTHORIZATION_FAILED");
 }
 
 // For a connection that failed before its first answer, or in place of it.
-std::string next_step_after(const kafka::Error& error) {
+std::string next_step_after(const kafka::Error& error, bool is_cluster) {
   using enum kafka::ErrorCode;
   if (error.message.starts_with(kafka::tls_failure)) {
     return "check security.protocol and ssl.* in the file of --command-config, then start the "
@@ -31,6 +32,9 @@ std::string next_step_after(const kafka::Error& error) {
       error.code == IllegalSaslState) {
     return "check security.protocol and sasl.* in the file of --command-config, then start the "
            "console again";
+  }
+  if (is_cluster) {
+    return restore_the_nodes;
   }
   const bool has_hung_up = error.message.contains("closed the connection") ||
                            error.message.contains("reset by peer") ||
@@ -59,13 +63,13 @@ int status_of(kafka::ErrorCode code) {
   }
 }
 
-Refusal cannot_reach(const HostPort& broker, const kafka::Error& error) {
+Refusal cannot_reach(const HostPort& broker, const kafka::Error& error, bool is_cluster) {
   const std::string address = kafka::to_string(broker);
   const size_t reason = error.message.starts_with(address + ": ") ? address.size() + 2 : 0;
   return Refusal(
       503,
       fmt::format("the broker at {} cannot be reached: {}", address, error.message.substr(reason)),
-      next_step_after(error));
+      next_step_after(error, is_cluster));
 }
 
 }  // namespace
@@ -100,23 +104,24 @@ bool is_about_security(const Refusal& refusal) {
 }
 
 KafkaCalls::KafkaCalls(std::string_view bootstrap, std::string_view client_id,
-                       const kafka::NetworkConfig& security)
+                       const kafka::NetworkConfig& security, bool is_cluster)
     : network_{.bootstrap = addresses_of(bootstrap),
                .client_id = std::string(client_id),
                .software_name = std::string(client_id),
                .request_timeout_ms = answer_ms_max,
                .setup_timeout = {answer_ms_max, answer_ms_max},
                .tls = security.tls,
-               .sasl = security.sasl} {}
+               .sasl = security.sasl},
+      is_cluster_(is_cluster) {}
 
-void KafkaCalls::refuse(const HostPort& to, kafka::ApiKey key, const kafka::Error& error) {
+void KafkaCalls::refuse(const HostPort& to, kafka::ApiKey key, const kafka::Error& error) const {
   if (error.code == kafka::ErrorCode::RequestTimedOut) {
     throw Refusal(504, fmt::format("the broker did not answer {} within {} s", kafka::name(key),
                                    answer_ms_max / 1000));
   }
   if (error.code == kafka::ErrorCode::NetworkException ||
       error.message.starts_with(kafka::tls_failure)) {
-    throw cannot_reach(to, error);
+    throw cannot_reach(to, error, is_cluster_);
   }
   if (error.code == kafka::ErrorCode::UnsupportedVersion) {  // the request cannot be encoded
     throw Refusal(400, error.message);
@@ -128,7 +133,7 @@ kafka::BrokerLink KafkaCalls::link_for(const HostPort& to, kafka::ApiKey key,
                                        kafka::VersionRange versions) {
   auto link = links_.take(to, network_);
   if (!link) {
-    throw cannot_reach(to, link.error());
+    throw cannot_reach(to, link.error(), is_cluster_);
   }
   if (!link->version_for(key, versions)) {
     throw Refusal(501, fmt::format("the broker does not support {}", kafka::name(key)));
@@ -157,7 +162,7 @@ HostPort KafkaCalls::any() {
     }
     reason = link.error();
   }
-  throw Refusal(503, "no broker answers: " + reason.message, next_step_after(reason));
+  throw Refusal(503, "no broker answers: " + reason.message, next_step_after(reason, is_cluster_));
 }
 
 kafka::MetadataResponse KafkaCalls::metadata(

@@ -42,9 +42,9 @@ bool is_about_security(const Refusal& refusal);
 
 class KafkaCalls {
  public:
-  // Of `security` it takes TLS and SASL.
+  // Of `security` it takes TLS and SASL. `is_cluster`: the brokers are those of ./lab cluster.
   KafkaCalls(std::string_view bootstrap, std::string_view client_id,
-             const kafka::NetworkConfig& security);
+             const kafka::NetworkConfig& security, bool is_cluster = false);
 
   // The highest version that both sides know, but at most `version_max`.
   template <class Response, class Request>
@@ -75,9 +75,10 @@ class KafkaCalls {
 
  private:
   kafka::BrokerLink link_for(const HostPort& to, kafka::ApiKey key, kafka::VersionRange versions);
-  [[noreturn]] static void refuse(const HostPort& to, kafka::ApiKey key, const kafka::Error& error);
+  [[noreturn]] void refuse(const HostPort& to, kafka::ApiKey key, const kafka::Error& error) const;
 
   kafka::NetworkConfig network_;
+  bool is_cluster_;
   kafka::LinkPool links_;
   std::mutex bootstrap_mutex_;  // for network_.bootstrap: the one that answered last is first
 };

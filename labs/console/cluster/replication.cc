@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "labs/console/cluster/topic_config.h"
+#include "protocol/api/18_api_versions.h"
 #include "protocol/api/32_describe_configs.h"
 #include "protocol/api/46_list_partition_reassignments.h"
 #include "protocol/api/55_describe_quorum.h"
@@ -185,21 +186,63 @@ void Replication::take_quorum(ReplicationState& state, const std::vector<int32_t
   state.last_quorum = last_quorum_;
 }
 
+// The console's login is meant for the brokers, so it is not sent to a controller.
+bool Replication::do_controllers_respond(const ReplicationState& state, Moment deadline) {
+  if (last_quorum_.is_null() || client_.network().tls || client_.network().sasl) {
+    return false;
+  }
+  std::vector<int32_t> controllers;
+  for (const json& voter : last_quorum_.at("voters")) {
+    const int32_t node = voter.at("id");
+    if (state.survey.nodes.contains(node)) {
+      continue;
+    }
+    controllers.push_back(node);
+    if (voter.contains("host")) {
+      const HostPort address{voter.at("host"), voter.at("port")};
+      controllers_.start(node, [&client = client_, address] {
+        return client.ask<kafka::ApiVersionsResponse>(address, kafka::ApiVersionsRequest{}, 0)
+            .message.error_code;
+      });
+    }
+  }
+  controllers_.await(deadline);
+  return std::ranges::all_of(controllers, [&](int32_t node) {
+    return controllers_.of(node).answer_since(state.oldest) != nullptr;
+  });
+}
+
 ReplicationState Replication::look(const std::map<int32_t, HostPort>& known,
                                    const std::set<int32_t>& left_out) {
+  return look(known, left_out, /*only_nodes=*/false);
+}
+
+ReplicationState Replication::look_at_nodes() {
+  return look({}, {}, /*only_nodes=*/true);
+}
+
+ReplicationState Replication::look(const std::map<int32_t, HostPort>& known,
+                                   const std::set<int32_t>& left_out, bool only_nodes) {
   const std::scoped_lock lock(mutex_);
   const Moment began = std::chrono::steady_clock::now();
   ReplicationState state{.oldest = began - answer_lifetime};
-  const auto patience = looked_at_ < state.oldest ? single_patience : repeated_patience;
+  const auto patience =
+      only_nodes || looked_at_ < state.oldest ? single_patience : repeated_patience;
   for (const auto& [node, address] : known) {
     survey_.learn(node, address);
   }
   state.survey =
       survey_.look({.deadline = began + patience, .oldest = state.oldest, .left_out = left_out});
-  std::vector<int32_t> asked;
   if (state.survey.metadata) {
     ask_logs(state.survey, left_out);
+  }
+  if (state.survey.metadata && !only_nodes) {
     ask_about_under_replicated(state.survey);
+  }
+  std::vector<int32_t> asked;
+  if (only_nodes && do_controllers_respond(state, began + patience)) {
+    state.quorum = last_quorum_;
+  } else if (state.survey.metadata) {
     for (const auto& [node, view] : state.survey.views) {
       const auto known_at = state.survey.nodes.find(node);
       const HostPort address =

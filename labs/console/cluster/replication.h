@@ -66,8 +66,14 @@ class Replication {
   // `known`: nodes that the caller knows of. Those in `left_out` are not asked.
   ReplicationState look(const std::map<int32_t, HostPort>& known,
                         const std::set<int32_t>& left_out);
+  // Which nodes respond. A broker forwards DescribeQuorum, and the controller records that, so this
+  // gives the last known quorum while each controller that is no broker responds itself.
+  ReplicationState look_at_nodes();
 
  private:
+  ReplicationState look(const std::map<int32_t, HostPort>& known, const std::set<int32_t>& left_out,
+                        bool only_nodes);
+  bool do_controllers_respond(const ReplicationState& state, Moment deadline);
   void ask_logs(const Survey& survey, const std::set<int32_t>& left_out);
   void ask_about_under_replicated(const Survey& survey);
   void take_quorum(ReplicationState& state, const std::vector<int32_t>& asked);
@@ -78,6 +84,7 @@ class Replication {
   MetadataSurvey survey_;
   Inquiries<NodeLogs> logs_;
   Inquiries<json> quorums_;
+  Inquiries<int16_t> controllers_;  // the error code of ApiVersions
   Inquiries<EligibleReplicas> eligible_;
   Inquiries<MinInSync> min_in_sync_;
   Inquiries<Moves> moves_;
