@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "broker/evidence/registry_client.h"
-#include "labs/grader/model/fetcher_client.h"
+#include "labs/grader/model/node_requests.h"
 #include "labs/grader/model/parts.h"
 #include "labs/grader/model/program_names.h"
 #include "protocol/api/18_api_versions.h"
@@ -41,11 +41,10 @@ bool has_client_id(const Model& model, const Incarnation& one, const std::string
 
 // A lab's nodes use listeners of their own, so no program can pose as one by its client id.
 bool is_between_nodes(const Model& model, const Exchange& exchange) {
-  if (model.run.lab.empty() && is_fetcher_client_id(exchange.header.client_id.value_or(""))) {
-    return true;
+  if (exchange.listener == "CONTROLLER" || exchange.listener == "INTERNAL") {
+    return model.run.compose.empty() && is_nodes_request(exchange);
   }
-  return model.run.compose.empty() &&
-         (exchange.listener == "CONTROLLER" || exchange.listener == "INTERNAL");
+  return model.run.lab.empty() && is_replicas_request(exchange);
 }
 
 // The grader's processes are those that prepared the run. A busy broker may have identified neither
@@ -156,7 +155,10 @@ void read_programs(Model& model) {
   std::map<uint64_t, std::pair<Sender, int>> senders;
   const std::vector<std::string>& planned = model.run.faults;
   for (const Exchange& exchange : model.exchanges) {
-    if (exchange.sequence == 0 || !senders.contains(exchange.connection)) {
+    // A connection begins with ApiVersions, which does not show yet that a client is no node.
+    const auto known = senders.find(exchange.connection);
+    if (exchange.sequence == 0 || known == senders.end() ||
+        (known->second.first == Sender::Node && !is_between_nodes(model, exchange))) {
       senders[exchange.connection] = sender_of(model, exchange);
     }
     model.requests.push_back(request_fact(model, exchange, senders[exchange.connection]));

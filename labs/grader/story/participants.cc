@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "labs/grader/model/node_requests.h"
+
 namespace kraftlab {
 namespace {
 
@@ -14,16 +16,6 @@ std::string role_in_act(const Environment& act) {
     }
   }
   return "";
-}
-
-// A node's client id has its number: "raft-client-2".
-std::string node_speaker(const Fact& fact) {
-  constexpr const char* digits = "0123456789";
-  const std::string& id = fact.client_id;
-  const size_t begin = id.find_first_of(digits);
-  return "n" + (begin == std::string::npos
-                    ? std::to_string(fact.node)
-                    : id.substr(begin, id.find_first_not_of(digits, begin) - begin));
 }
 
 }  // namespace
@@ -54,7 +46,7 @@ std::vector<std::string> Participants::of(const Model& model) {
       continue;
     }
     if (fact.sender == Sender::Node) {
-      speakers[i] = node_speaker(fact);
+      speakers[i] = fmt::format("n{}", node_with_client_id(fact.client_id).value_or(fact.node));
     } else if (fact.sender == Sender::Grader) {
       speakers[i] = lab_speaker;
     } else {

@@ -57,6 +57,14 @@ bool is_graders_routine(const Model& model, const Call& call, const Fact& fact) 
          (fact.sender == Sender::Grader && call.api == kafka::ApiKey::InitProducerId);
 }
 
+// Health checks and the console's status panel repeat DescribeQuorum, also during an election. In
+// a lab, it is a step of the learner's program.
+bool is_quorum_check(const Model& model, const Call& call) {
+  const kafka::ErrorCode error{call.error};
+  return model.run.lab.empty() && call.api == kafka::ApiKey::DescribeQuorum && call.fault.empty() &&
+         (error == kafka::ErrorCode::None || error == kafka::ErrorCode::NotLeaderOrFollower);
+}
+
 // One mark stands for all that the grader did before the first program began.
 Mark preparation_mark(const Model& model) {
   Mark mark{.text = "Prepared by the lab"};
@@ -183,7 +191,8 @@ void StoryBuilder::tell(const Model& piece, std::span<const uint64_t> frames,
       call.last_us = call.time_us;
       call.is_routine = (call.is_routine || is_graders_routine(piece, call, piece.requests[i])) &&
                         call.error == 0 && call.fault.empty() && call.rules.empty();
-      call.is_routine = call.is_routine || is_told_by_quorum(exchange, call);
+      call.is_routine =
+          call.is_routine || is_quorum_check(piece, call) || is_told_by_quorum(exchange, call);
       if (call.api == kafka::ApiKey::Produce && !call.is_routine &&
           call.end_us - call.time_us > late_answer_us) {
         moments.emplace_back(split_late_answer(call));
