@@ -43,6 +43,8 @@ services:
     volumes:
       - broker:/var/lib/kafka/data
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
     healthcheck:
       test: /opt/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 >/dev/null
       interval: 2s
@@ -58,6 +60,9 @@ services:
       - "127.0.0.1:8088:8088"
     volumes:
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
+      - unused:/var/lib/kafka/data
     depends_on:
       broker:
         condition: service_healthy
@@ -94,3 +99,5 @@ services:
 volumes:
   broker:
   live:
+  # The image declares three volumes. Where a service mounts none, each `down` would leave an anonymous one behind.
+  unused:

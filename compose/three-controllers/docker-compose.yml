@@ -48,6 +48,8 @@ services:
     volumes:
       - kafka1:/var/lib/kafka/data
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
     healthcheck:
       test: /opt/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 >/dev/null
       interval: 2s
@@ -67,6 +69,8 @@ services:
     volumes:
       - kafka2:/var/lib/kafka/data
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
     healthcheck:
       test: /opt/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 >/dev/null
       interval: 2s
@@ -86,6 +90,8 @@ services:
     volumes:
       - kafka3:/var/lib/kafka/data
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
     healthcheck:
       test: /opt/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 >/dev/null
       interval: 2s
@@ -101,6 +107,9 @@ services:
       - "127.0.0.1:8088:8088"
     volumes:
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
+      - unused:/var/lib/kafka/data
     depends_on:
       kafka1:
         condition: service_healthy
@@ -147,3 +156,5 @@ volumes:
   kafka2:
   kafka3:
   live:
+  # The image declares three volumes. Where a service mounts none, each `down` would leave an anonymous one behind.
+  unused:

@@ -60,6 +60,8 @@ services:
     volumes:
       - controller:/var/lib/kafka/data
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
     healthcheck:
       test: /opt/kafka/bin/kafka-metadata-quorum.sh --bootstrap-controller localhost:9093 describe --status >/dev/null
       interval: 2s
@@ -84,6 +86,8 @@ services:
     volumes:
       - kafka1:/var/lib/kafka/data
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
     depends_on:
       - controller
     healthcheck:
@@ -110,6 +114,8 @@ services:
     volumes:
       - kafka2:/var/lib/kafka/data
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
     depends_on:
       - controller
     healthcheck:
@@ -127,6 +133,9 @@ services:
       - "127.0.0.1:8088:8088"
     volumes:
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
+      - unused:/var/lib/kafka/data
     depends_on:
       kafka1:
         condition: service_healthy
@@ -174,3 +183,5 @@ volumes:
   kafka1:
   kafka2:
   live:
+  # The image declares three volumes. Where a service mounts none, each `down` would leave an anonymous one behind.
+  unused:

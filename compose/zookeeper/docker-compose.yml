@@ -46,6 +46,9 @@ services:
       ZOOKEEPER_CLIENT_PORT: 2181
     volumes:
       - zookeeper:/var/lib/zookeeper/data
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
+      - unused:/var/lib/kafka/data
     healthcheck:
       test: echo ruok | nc localhost 2181 | grep -q imok
       interval: 2s
@@ -65,6 +68,8 @@ services:
     volumes:
       - kafka1:/var/lib/kafka/data
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
     depends_on:
       - zookeeper
     healthcheck:
@@ -86,6 +91,8 @@ services:
     volumes:
       - kafka2:/var/lib/kafka/data
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
     depends_on:
       - zookeeper
     healthcheck:
@@ -103,6 +110,9 @@ services:
       - "127.0.0.1:8088:8088"
     volumes:
       - live:/var/lib/kafka/live
+      - unused:/etc/kafka/secrets
+      - unused:/mnt/shared/config
+      - unused:/var/lib/kafka/data
     depends_on:
       kafka1:
         condition: service_healthy
@@ -145,3 +155,5 @@ volumes:
   kafka1:
   kafka2:
   live:
+  # The image declares three volumes. Where a service mounts none, each `down` would leave an anonymous one behind.
+  unused:
