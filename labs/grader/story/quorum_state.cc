@@ -118,6 +118,7 @@ void QuorumReplay::apply(int node, int64_t time_us, const kafka::evidence::Quoru
     cut_spans(member.log, range->end);
     std::erase_if(member.log, [&](const MetadataSpan& span) { return span.to <= range->start; });
     member.log_end = range->end;
+    member.is_log_known |= range->start >= range->end;
   }
 }
 
@@ -127,6 +128,7 @@ void QuorumReplay::append(QuorumMember& member, MetadataSpan span) {
   }
   cut_spans(member.log, span.from);  // a part of a live recording repeats the end of the log
   member.log_end = span.to;
+  member.is_log_known = true;
   MetadataSpan* last = member.log.empty() ? nullptr : &member.log.back();
   if (last != nullptr && last->to == span.from && last->epoch == span.epoch &&
       std::max(last->weight, span.weight) <= SpanWeight::Routine) {

@@ -35,8 +35,9 @@ struct QuorumMember {
   int64_t removed_us = 0;
   int64_t log_end = 0;
   int64_t high_watermark = -1;
-  int64_t recorded_us = 0;  // its last event
-  std::string condition;    // "dead" or "paused"; empty: it runs, as far as the recording says
+  int64_t recorded_us = 0;    // its last event
+  bool is_log_known = false;  // a node records its role before its log
+  std::string condition;      // "dead" or "paused"; empty: it runs, as far as the recording says
 
   // Whether its log has the record that begins the span.
   bool has(const MetadataSpan& span) const;

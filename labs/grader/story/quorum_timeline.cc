@@ -43,7 +43,7 @@ Json quorum_member_json(const QuorumReplay& state, int node, const QuorumMember&
   object["vote"] = member.role.vote;
   object["granted"] = member.role.granted;
   object["condition"] = member.condition;
-  object["recorded_us"] = member.recorded_us;
+  object["recorded_us"] = member.is_log_known ? Json(member.recorded_us) : Json();
   object["log_end"] = member.log_end;
   object["high_watermark"] = member.high_watermark;
   std::vector<int32_t> cut_from;
@@ -86,24 +86,47 @@ Json quorum_picture_json(const QuorumReplay& state) {
   return object;
 }
 
+std::shared_ptr<const std::string> quorum_step_text(const QuorumStep& step,
+                                                    const QuorumReplay& state) {
+  Json object = roomy_object();
+  object["time_us"] = step.time_us;
+  object["kind"] = step.kind;
+  object["node"] = step.node;
+  object["candidate"] = step.candidate;
+  object["text"] = step.what.text;
+  object["why"] = step.why.text;
+  object["text_phrase"] = phrase_json(step.what);
+  object["why_phrase"] = phrase_json(step.why);
+  object["picture"] = quorum_picture_json(state);
+  return std::make_shared<const std::string>(json_line(object));
+}
+
 }  // namespace
+
+// A node records the log that it starts with only after its start.
+void QuorumTimeline::complete_start(const kafka::evidence::Entry& entry) {
+  namespace evidence = kafka::evidence;
+  if (!start_ || steps_.empty() || evidence::node_of(entry.connection) != start_->node) {
+    return;
+  }
+  const auto event = evidence::decode_quorum_event(entry.text);
+  const auto* append = event ? std::get_if<evidence::RaftAppend>(&*event) : nullptr;
+  if ((append != nullptr && append->held) ||
+      (event && std::holds_alternative<evidence::RaftRange>(*event))) {
+    steps_.back().second = quorum_step_text(*start_, teller_.state());
+  } else {
+    start_.reset();
+  }
+}
 
 void QuorumTimeline::take(const kafka::evidence::Entry& entry) {
   const auto step = teller_.take(entry);
   if (!step) {
+    complete_start(entry);
     return;
   }
-  Json object = roomy_object();
-  object["time_us"] = step->time_us;
-  object["kind"] = step->kind;
-  object["node"] = step->node;
-  object["candidate"] = step->candidate;
-  object["text"] = step->what.text;
-  object["why"] = step->why.text;
-  object["text_phrase"] = phrase_json(step->what);
-  object["why_phrase"] = phrase_json(step->why);
-  object["picture"] = quorum_picture_json(teller_.state());
-  steps_.emplace_back(step->time_us, std::make_shared<const std::string>(json_line(object)));
+  start_ = step->kind == "start" ? step : std::nullopt;
+  steps_.emplace_back(step->time_us, quorum_step_text(*step, teller_.state()));
   if (steps_.size() > steps_max_) {
     steps_.pop_front();
   }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -23,8 +24,11 @@ class QuorumTimeline {
   std::string json(int64_t from_us = 0) const;
 
  private:
+  void complete_start(const kafka::evidence::Entry& entry);
+
   size_t steps_max_;
   QuorumSteps teller_;
+  std::optional<QuorumStep> start_;  // the newest step, if it is a node's start
   // By time. A copy of the timeline shares the texts.
   std::deque<std::pair<int64_t, std::shared_ptr<const std::string>>> steps_;
 };

@@ -116,6 +116,20 @@ TEST_F(QuorumTold, EachNewEpochHasAReason) {
              "so it leaves epoch 2. It has learned who leads, and fetches that node's log."}));
 }
 
+TEST_F(QuorumTold, ANodeThatStartsHasItsLogOrAnUnknownOne) {
+  const auto started = [&] {
+    return Json::parse(timeline_.json())["steps"].back()["picture"]["nodes"].back();
+  };
+  role(4, "is=unattached epoch=1 cause=start");
+  record(4, "range end=9");
+  EXPECT_TRUE(started()["recorded_us"].is_null());
+  record(4, "append to=9 epoch=1 record=NoOpRecord held=1");
+  record(4, "append from=9 to=10 epoch=1 record=NoOpRecord");
+  EXPECT_EQ(started()["log_end"], 9);
+  EXPECT_EQ(started()["log"].size(), 1U);
+  EXPECT_FALSE(started()["recorded_us"].is_null());
+}
+
 TEST_F(QuorumTold, AStepHasItsPatternsForTheTranslation) {
   record(1, "append from=9 to=11 epoch=1 record=TopicRecord subject=refunds");
   EXPECT_EQ(Json::parse(timeline_.json())["steps"].back()["text_phrase"].dump(),

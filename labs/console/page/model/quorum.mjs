@@ -15,7 +15,7 @@ import { span } from './text.mjs';
  * @property {number[]} granted
  * @property {string} condition
  * @property {number[]} cut_from
- * @property {number | null} recorded_us null if the node has recorded nothing
+ * @property {number | null} recorded_us null if the node has not recorded its log yet
  * @property {number} log_end
  * @property {number} high_watermark
  * @property {Span[]} log
