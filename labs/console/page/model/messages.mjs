@@ -71,7 +71,7 @@ function readFetched(exchange) {
         partition: each.partition_index,
         place,
         from: wanted.get(place) ?? each.batches?.[0]?.base_offset ?? 0,
-        count: (each.batches ?? []).reduce((sum, batch) => sum + batch.count, 0),
+        bytes: each.records ?? 0,  // a recording has only the first batch's header, so the records cannot be counted
         highWatermark: each.high_watermark,
         error: each.error_code,
       });

@@ -25,7 +25,7 @@ class CallStep {
   get isLate() { return this.row.is_late; }
   get parts() { return this.partsOf('Produce', producedIn); }
   get got() { return this.partsOf('Fetch', fetchedIn); }
-  get count() { return (this.parts ?? this.got)?.[0].count; }
+  get count() { return this.parts?.[0].count; }
 
   // What the request has for the row's partition.
   partsOf(api, read) {

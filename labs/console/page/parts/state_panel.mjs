@@ -200,7 +200,7 @@ function factsOf(step) {
             ...(step.retryOf ? [['retry of', `frame ${step.retryOf.frame}`]] : [])];
   }
   if (step.got) {
-    return [['from offset', step.got[0].from], ['records', step.count],
+    return [['from offset', step.got[0].from], ['bytes', step.got[0].bytes],
             ['high watermark', step.got[0].highWatermark]];
   }
   const both = new Map([...plain(request).slice(0, facts_max), ...plain(response)]);

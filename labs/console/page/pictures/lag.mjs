@@ -92,7 +92,7 @@ function area(points, peak, scene) {
 /** @type {(picture: Lag, scene: Scene) => object} */
 function fetchedChart({ fetched, records }, scene) {
   const total = latest(fetched, scene)?.value ?? 0;
-  const words = [count(total, 'record'), `${(total / Math.max(records, 1)).toFixed(1)} × the topic`];
+  const words = [count(total, 'offset'), `${(total / Math.max(records, 1)).toFixed(1)} × the topic`];
   return chart('fetched', words, area(fetched, Math.max(peakOf(fetched), records), scene), scene);
 }
 

@@ -54,9 +54,10 @@ export default class RunsPlace {
   view() {
     if (!this.answer) return this.app.waiting('Loading the runs …');
     const { runs } = this.answer;
+    const counted = runs.length < runs_shown ? `${runs.length}` : `the latest ${runs_shown}`;
     return h('main', { class: `list-place ${this.isOver ? 'over' : ''}`, ondragover: this.over(true),
                        ondragleave: this.over(false), ondrop: (event) => this.drop(event) },
-      h('h1', null, 'Runs', h('small', null, `${runs.length}`), h('label', { class: 'plain aside file' },
+      h('h1', null, 'Runs', h('small', null, counted), h('label', { class: 'plain aside file' },
         'Open an evidence file', h('input', {
           type: 'file', onchange: ({ target }) => target.files[0] && this.read(target.files[0]) }))),
       runs.length === 0 ? h('p', { class: 'empty' }, 'No runs yet. ', h('a', { href: '/labs' }, 'The labs'),
