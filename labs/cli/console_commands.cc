@@ -132,7 +132,7 @@ Result<int> show_console(const Places& places, const Arguments&) {
   const auto running = TRY(RunningLayout::lock(places));
   if (find_console(places) || start_console(running, {})) {
     const char* place = is_cluster_running(places)  ? "/cluster"
-                        : fs::exists(places.work()) ? "/labs"
+                        : fs::exists(places.work()) ? "/course"
                                                     : "/start";
     fmt::print("Open the labs and the cluster in your browser.\nConsole: {}\n",
                styled("1", learners_address_of(places, place)));
