@@ -91,6 +91,9 @@ struct ActionMark {
     mark.more = "to " + crash.tables;
     return mark;
   }
+  Mark operator()(const action::RefuseLookup& refusal) const {
+    return step(fmt::format("The registry refuses a schema lookup (attempt {})", refusal.attempt));
+  }
   // What kept the run from starting, or a program from its broker. The verdict gives the reason.
   Mark operator()(const action::BrokerRefused&) const {
     return failure("The broker does not start");

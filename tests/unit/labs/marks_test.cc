@@ -20,5 +20,14 @@ TEST(Marks, ATopicThatIsCreatedAgainBeginsWithNewEpochs) {
   EXPECT_EQ(elections(kafka::one_uuid, 1), 1U);
 }
 
+// Lab 22's verdicts depend on the stored words, so only the shown sentence may be reworded.
+TEST(Marks, ARefusedLookupIsShownInOtherWordsThanItIsStored) {
+  Model piece;
+  piece.deeds.push_back({.text = "The registry refuses to look up a schema, attempt 3"});
+  const std::vector<Mark> marks = MarkReader(false).take(piece, {});
+  ASSERT_EQ(marks.size(), 1U);
+  EXPECT_EQ(marks[0].text, "The registry refuses a schema lookup (attempt 3)");
+}
+
 }  // namespace
 }  // namespace kraftlab
