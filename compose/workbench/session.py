@@ -140,7 +140,7 @@ def main(arguments: list[str]) -> int:
             print(ON_THE_HOST, file=sys.stderr, flush=True)
         if connection:
             return run_remotely(connection, ["./lab", *arguments])
-        if arguments[0] in ("up", "switch", "cluster", "console"):
+        if arguments[0] in ("up", "switch", "cluster", "console", "drill"):
             print(ALONE, file=sys.stderr, flush=True)
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores it
         os.execv("./lab", ["./lab", *arguments])
