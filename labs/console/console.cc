@@ -294,6 +294,7 @@ ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
                        .is_read_only = plan.read_only,
                        .is_unguarded = plan.is_unguarded}),
       drills({.program = plan.labs,
+              .active_file = plan.state / "drill/active",
               .may_act = course.why_no_orders().empty(),
               .may_switch = can_switch()}) {}
 

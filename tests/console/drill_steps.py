@@ -4,6 +4,8 @@ import re
 
 from playwright.sync_api import Locator, Page, expect
 
+from support.clusters import wait_until
+
 COMMAND_MS = 130_000  # the console allows a drill's command 120 s
 
 
@@ -18,11 +20,24 @@ def start_drill(page: Page) -> None:
 
 def check_drill(page: Page) -> str:
     """Clicks on Check, and returns the verdict once the page shows it."""
+    check = page.get_by_role("button", name=re.compile("^Check( again)?$"))
+    expect(check).to_have_attribute("aria-disabled", "false")
     with page.expect_response("**/api/drill/check*", timeout=COMMAND_MS) as response:
-        page.get_by_role("button", name=re.compile("^Check( again)?$")).click()
+        check.click()
     verdict: str = response.value.json()["verdict"]
     expect(page.get_by_role("region", name="Result of the last check")).to_have_attribute("data-verdict", verdict)
     return verdict
+
+
+def check_until_passed(page: Page) -> None:
+    """The shop needs a moment to catch up after a repair, so a learner checks again."""
+
+    def has_passed() -> bool:
+        verdict = check_drill(page)
+        assert verdict != "harmed"
+        return verdict == "passed"
+
+    wait_until(has_passed, "the drill to pass", timeout=COMMAND_MS / 1000)
 
 
 def go_to(page: Page, name: str) -> None:
@@ -32,7 +47,7 @@ def go_to(page: Page, name: str) -> None:
 def repair_last_drill(page: Page) -> None:
     """From the running drill through the Cluster page and the topic's settings, and back to the drill."""
     go_to(page, "Cluster")
-    page.get_by_role("button", name=re.compile(r"^Restart \./lab cluster restart \d")).click()
+    page.get_by_role("button", name="Restart ./lab cluster restart").click()
     go_to(page, "Topics")
     page.get_by_role("link", name="orders", exact=True).click()
     page.get_by_role("link", name="Configuration").click()
@@ -47,7 +62,9 @@ def repair_last_drill(page: Page) -> None:
 
 
 def solve_last_drill(page: Page) -> None:
-    """Begins on /drill/porto before the drill has started, and ends there with the passed drill still running."""
+    """Begins on /drill/porto before the drill has started, and ends there with the passed drill still running.
+
+    The drill needs six ports from that of ./lab up on: nodes.free_block(6)."""
     start_drill(page)
     repair_last_drill(page)
-    assert check_drill(page) == "passed"
+    check_until_passed(page)

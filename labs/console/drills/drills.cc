@@ -8,6 +8,7 @@
 
 #include "labs/console/server/labs_program.h"
 #include "labs/grader/model/json_text.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab::console {
 namespace {
@@ -68,7 +69,7 @@ int status_of(std::string_view code) {
   if (code == "usage" || code == "bad-setting") {
     return 400;
   }
-  return code == "failed" ? 500 : 409;
+  return code == "failed" || code == "not-restored" ? 500 : 409;
 }
 
 void require(bool is_allowed, const char* what) {
@@ -157,26 +158,37 @@ json Drills::run(Words words, const Request& request) const {
   return answer;
 }
 
-// After a success, pending_ stays set until the console is replaced. A page that sees no pending
-// command therefore talks to a console that shows the new cluster.
 json Drills::replace_cluster(const char* subcommand, Words words, const Request& request) {
   require(plan_.may_switch, "start brokers");
   if (const char* other = nullptr; !pending_.compare_exchange_strong(other, subcommand)) {
     throw Refusal(409, fmt::format("the {} of a drill is in progress", other),
                   "wait until it has finished");
   }
+  words.insert(words.begin(), subcommand);
+  const std::string before = read_file(plan_.active_file);
+  json answer;
   try {
-    words.insert(words.begin(), subcommand);
-    json answer = run(std::move(words), request);
-    const auto next =
-        Process::start({.arguments = {plan_.program, "_restart-console"}, .lasting = true});
-    if (!next) {
-      throw Refusal(500, next.error().message, "./lab console stop, then ./lab console");
-    }
-    return answer;
+    answer = run(std::move(words), request);
   } catch (...) {
-    pending_ = nullptr;
+    restart_if_replaced(before);  // a command can fail after it has ended the previous drill
     throw;
+  }
+  restart_if_replaced(before);
+  return answer;
+}
+
+// pending_ stays set until the new console takes over. A page that sees no pending command
+// therefore talks to a console that shows the present cluster.
+void Drills::restart_if_replaced(const std::string& active_before) {
+  if (read_file(plan_.active_file) == active_before) {
+    pending_ = nullptr;
+    return;
+  }
+  const auto next =
+      Process::start({.arguments = {plan_.program, "_restart-console"}, .lasting = true});
+  if (!next) {
+    pending_ = nullptr;
+    throw Refusal(500, next.error().message, "./lab console stop, then ./lab console");
   }
 }
 

@@ -17,9 +17,10 @@ namespace kraftlab::console {
 class Drills {
  public:
   struct Plan {
-    std::filesystem::path program;  // Without a program, the console has no drills.
-    bool may_act = false;           // A page may check, open hints and control the services.
-    bool may_switch = false;        // A page may also replace the cluster.
+    std::filesystem::path program;      // Without a program, the console has no drills.
+    std::filesystem::path active_file;  // Each start and each end of a drill changes this file.
+    bool may_act = false;               // A page may check, open hints and control the services.
+    bool may_switch = false;            // A page may also replace the cluster.
   };
 
   explicit Drills(Plan plan) : plan_(std::move(plan)) {}
@@ -40,6 +41,7 @@ class Drills {
   json run(std::vector<std::string> words, const Request& request) const;
   json replace_cluster(const char* subcommand, std::vector<std::string> words,
                        const Request& request);
+  void restart_if_replaced(const std::string& active_before);
 
   Plan plan_;
   std::atomic<const char*> pending_ = nullptr;
