@@ -278,9 +278,9 @@ Refusal unknown_place(const Request& request) {
 ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
     : shows_drill(chosen.live == chosen.state / "drill/live"),
       plan(shows_drill ? without_recording(std::move(chosen)) : std::move(chosen)),
-      client(plan.bootstrap, kafka::evidence::console_client_id, plan.security),
-      writer(plan.bootstrap, "console-page", plan.security),
-      cleanup(plan.bootstrap, kafka::cleanup_client_id, plan.security),
+      client(plan.bootstrap, kafka::evidence::console_client_id, plan.security, plan.is_cluster),
+      writer(plan.bootstrap, "console-page", plan.security, plan.is_cluster),
+      cleanup(plan.bootstrap, kafka::cleanup_client_id, plan.security, plan.is_cluster),
       registry({client.network()}, *schemas::level_named("BACKWARD"),
                [](const std::string& text) { spdlog::warn("{}", text); }),
       replication(client, addresses_of(plan.bootstrap)),

@@ -132,6 +132,7 @@ def test_the_way_back_from_a_half_dead_cluster_and_a_restart_keep_the_editor(
             assert lab(*words).returncode == 0
         page.goto(f"{address}/t{query}")
         expect(banner).to_contain_text("3 of 3 nodes are dead")
+        expect(page.get_by_role("alert")).to_contain_text("./lab status says how to restore")
         button(banner, "Restore").click()
         expect(banner).to_have_text(re.compile(r"A cluster of 3 nodes is running.*back to it\.Back to one"), **SLOW)
         expect(page.get_by_text("No topics yet.")).to_be_visible()
