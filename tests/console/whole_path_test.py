@@ -23,7 +23,7 @@ def page(tmp_path, new_page):
     lab, trouble = Lab(tmp_path), []
     made = new_page(locale="en-US")
     made.on("pageerror", lambda error: trouble.append(str(error)))
-    [address] = re.findall(r"http://\S+", lab("up", "--port", str(nodes.free_block(3))).stdout)
+    [address] = re.findall(r"http://\S+", lab("up", "--port", str(nodes.free_block(6))).stdout)
     made.goto(address)
     yield made
     lab("down")

@@ -162,7 +162,7 @@ export const runsPanel = (lab, most, shown) =>
   lab.runs.length > 0 &&
   panel(
     t('Runs'),
-    h('h2', null, t('Runs'), h('small', null, `${lab.runs.length}`)),
+    h('h2', null, t('Runs')),
     h(
       'ul',
       { class: 'lab-runs' },
