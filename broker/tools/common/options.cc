@@ -202,6 +202,7 @@ ToolResult<Options> OptionParser::parse(const std::vector<std::string>& words) c
       value = words[++i];
     }
     options.values_[name].push_back(std::move(value));
+    options.names_.emplace_back(name);
   }
   return options;
 }

@@ -54,6 +54,8 @@ class Options {
   [[nodiscard]] int64_t number_or(std::string_view name, int64_t otherwise) const;
   [[nodiscard]] std::vector<std::string> all(std::string_view name) const;
   [[nodiscard]] const std::vector<std::string>& words() const { return words_; }
+  // The options' names in the order of the command line, with repeats.
+  [[nodiscard]] const std::vector<std::string>& names() const { return names_; }
 
   // "Cannot parse argument 'x' of option partitions", "Found multiple arguments for option ...".
   [[nodiscard]] ToolResult<> check_values() const;
@@ -69,6 +71,7 @@ class Options {
   const std::vector<OptionSpec>* specs_ = nullptr;  // the parser's, which lives longer
   std::map<std::string, Given, std::less<>> values_;
   std::vector<std::string> words_;
+  std::vector<std::string> names_;
 };
 
 class OptionParser {

@@ -58,6 +58,21 @@ std::optional<std::string> check_types(const std::vector<ConfigEntity>& entities
   return std::nullopt;
 }
 
+// The Nth --entity-name or --entity-default belongs to the Nth --entity-type. A default is empty.
+std::vector<std::string> entity_names(const Options& options) {
+  const auto given = options.all("entity-name");
+  std::vector<std::string> names;
+  size_t next = 0;
+  for (const std::string& option : options.names()) {
+    if (option == "entity-name") {
+      names.push_back(given.at(next++));
+    } else if (option == "entity-default") {
+      names.emplace_back();
+    }
+  }
+  return names;
+}
+
 }  // namespace
 
 OptionParser config_option_parser() {
@@ -108,14 +123,12 @@ std::optional<std::string> config_options_complaint(const Options& options) {
 
 ToolResult<std::vector<ConfigEntity>> entities_of(const Options& options) {
   std::vector<ConfigEntity> entities;
-  const auto names = options.all("entity-name");
+  const auto names = entity_names(options);
   const auto given_types = options.all("entity-type");
   for (size_t i = 0; i < given_types.size(); ++i) {
     ConfigEntity entity{given_types[i], std::nullopt};
     if (i < names.size()) {
       entity.name = names[i];
-    } else if (i == names.size() && options.has("entity-default")) {
-      entity.name = "";
     }
     entities.push_back(std::move(entity));
   }
@@ -128,7 +141,7 @@ ToolResult<std::vector<ConfigEntity>> entities_of(const Options& options) {
   if (entities.empty()) {
     return tool_failure(illegal_argument, "At least one entity type must be specified");
   }
-  if (names.size() > given_types.size()) {
+  if (options.all("entity-name").size() > given_types.size()) {
     return tool_failure(illegal_argument,
                         "--entity-name or --entity-default must be specified together with "
                         "--entity-type");
