@@ -136,7 +136,7 @@ def test_a_change_from_outside_interrupts_the_round(experiment, page):
     for command, body, words in [("add", {"group": "billing"}, "added"), ("orders", {"keys": "hot"}, "changed")]:
         expect(card(page, "C")).to_be_visible()
         experiment.execute(command, **body)
-        expect(page.get_by_role("status")).to_contain_text(f"Something else has {words}")
+        expect(page.get_by_role("region", name="Experiment")).to_contain_text(f"Something else has {words}")
         button(page, "Repeat the round").click()
         expect(button(page, "Repeat the round")).to_have_count(0)
 

@@ -371,5 +371,6 @@ def test_without_lab_a_command_runs_in_the_container_or_is_not_shown(bench):
     bench.compare()
     click_all(page, "Send an order in a transaction, and crash")
     expect(page.locator(".log-row li.open")).to_be_visible()
+    expect(button(page, "Send")).to_have_attribute("aria-disabled", "false")
     expect(page.locator(".in-terminal")).to_have_count(0)
     page.unroute_all(behavior="ignoreErrors")

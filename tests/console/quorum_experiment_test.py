@@ -123,7 +123,7 @@ def step_through_the_election(page, number):
     assert re.search(election, " ".join(told))
 
 
-def solve_the_task(page):
+def solve_the_task(page, folder):
     """The other follower falls behind, so it cannot win when the leader dies."""
     task = page.get_by_role("region", name="Your turn")
     expect(task_state(page)).to_contain_text(re.compile(r"Not yet: node \d leads"))
@@ -139,12 +139,16 @@ def solve_the_task(page):
 
     press(other, "Kill")
     expect(task.get_by_role("button", name="Restart")).to_be_visible(**SLOW)
-    missed = high_watermark() + 2
+    missed = max(records_on_disk(folder, other)) + 1
     wait_until(lambda: high_watermark() > missed, "the dead node has missed a record", interval=0.2)
     press(leader, "Kill")
     expect(task_state(page)).to_contain_text("Not yet: the quorum has no leader", **SLOW)
-    press(other, "Restart")
+    with page.expect_response("**/api/cluster/revive", **SLOW):
+        press(other, "Restart")
     expect(task_state(page)).to_contain_text(f"Solved: node {wanted} leads", **SLOW)
+    with page.expect_response("**/api/cluster/revive", **SLOW):
+        press(leader, "Restart")
+    expect(task.get_by_role("button", name="Kill")).to_have_count(3, **SLOW)
 
 
 @pytest.mark.timeout(1200)
@@ -171,7 +175,7 @@ def test_each_round_gives_its_result(tmp_path, new_page, times):
                 step_through_the_election(page, number)
                 for name in ways:
                     button(page, name).click(**SLOW)
-            solve_the_task(page)
+            solve_the_task(page, tmp_path)
             button(page, "Start over").click()
 
 

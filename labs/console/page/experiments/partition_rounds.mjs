@@ -48,13 +48,13 @@ const keys = () => ({
     ),
   ],
   stages: [
-    preparing(setUp({ partitions: 3 })),
+    preparing(setUp({ partitions: 3 }, produce(...records('ann bread')))),
     step(
       t(
         'Each order is a message, or record. Its key is the customer, its value is the item, and its offset is its place in the partition.',
       ),
-      t('Send four orders'),
-      produce(...records('ann bread', 'bob tea', 'joe rice', 'ann jam')),
+      t('Send three more orders'),
+      produce(...records('bob tea', 'joe rice', 'ann jam')),
     ),
     step(
       t('Records with the same key have the same color.'),

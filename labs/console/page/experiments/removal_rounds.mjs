@@ -76,7 +76,7 @@ const retention = () => ({
           t(
             'the broker deleted the offsets {}. `try-billing` had not read {} of these orders.',
             gone.join(', '),
-            log.partitions[0].start - (committedBy(log, billing) ?? 0),
+            gone.filter((/** @type {number} */ offset) => offset >= (committedBy(log, billing) ?? 0)).length,
           ),
         ),
     },

@@ -50,7 +50,7 @@ export default class ExperimentPlace {
       state: this.state,
       observe: () => ({ run: this.run, execute: this.command }),
       capture: ({ run }) => run,
-      onLeave: () => this.run && this.execute('finish', {}),
+      onLeave: () => this.run?.state === 'running' && this.execute('finish', {}),
     });
     this.refresh = new Refresh(app, () => this.update(() => get('/api/experiment')), every_ms);
     this.ready = Promise.all([this.refresh.now(), this.state.refresh.now()]);
