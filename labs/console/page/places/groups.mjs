@@ -204,7 +204,7 @@ const epoch = (member, generation) => (member.epoch === generation || member.epo
 
 const numeric = () => [t('Epoch'), t('Committed'), t('Start offset'), t('Log end'), t('Lag')];
 const head = (titles) => h('thead', null, h('tr', null, titles.map((title) =>
-  h('th', { scope: 'col', class: numeric().includes(title) ? 'n' : '' }, title))));
+  h('th', { scope: 'col', class: numeric().includes(title) ? 'n' : '', style: { 'white-space': 'normal' } }, title))));
 
 function assignment(partitions) {
   const topics = new Map();
