@@ -107,6 +107,8 @@ def test_harm_is_explained_and_leads_to_a_new_start(console: FakeConsole, status
     page = console.page
     button(page, "Check").click()
     expect(page.get_by_role("region", name="Result of the last check")).to_contain_text("✕47 orders were shipped twice")
+    assert not any("review" in path for _, path, _ in console.asked)
+    button(page, "Read the review").click()
     expect(page.get_by_role("region", name="Review")).to_be_visible()
     expect(page.locator(".plain.strong")).to_have_text(["Start the drill again"])
     button(page, "Start the drill again").click()

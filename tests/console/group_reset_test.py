@@ -133,6 +133,16 @@ def test_a_group_with_a_member_is_not_reset(shop: Shop, new_page: NewPage) -> No
     assert shop.committed("active") == COMMITTED
 
 
+def test_a_share_group_gets_new_start_offsets(shop: Shop) -> None:
+    shop.new_group("first")  # its coordinator has loaded the one partition of __consumer_offsets
+    reset = ("--group", "queue", "--reset-offsets", "--topic", "orders", "--to-latest", "--execute")
+    own_tools.check("kafka-share-groups", "--bootstrap-server", shop.bootstrap, *reset)
+    plan = shop.json("GET", f"/api/groups/queue/reset?to=time&at_ms={NOON_MS}")
+    assert [(each["committed"], each["offset"]) for each in plan["offsets"]] == [(6, 3), (4, 4), (2, 0)]
+    shop.json("POST", "/api/groups/queue/offsets", plan)
+    assert shop.committed("queue") == {("orders", 0): 3, ("orders", 1): 4, ("orders", 2): 0}
+
+
 def test_bad_input_is_refused_and_moves_nothing(shop: Shop) -> None:
     shop.new_group("kept")
     for query in ("", "to=yesterday", "to=time", "to=time&at_ms=-2", "to=time&at_ms=noon"):

@@ -15,9 +15,15 @@ function tile(value, label, series) {
   return h(
     'p',
     null,
-    h('b', { class: isBad ? 'bad' : '' }, isBad && '! ', number(value)),
+    h(
+      'b',
+      { class: isBad ? 'bad' : '' },
+      isBad && '! ',
+      number(value),
+      series && h('i', { class: `swatch ${series}` }),
+    ),
     ' ',
-    h('span', null, label, series && h('i', { class: `swatch ${series}` })),
+    label,
   );
 }
 

@@ -18,6 +18,8 @@ export default class DrillPlace {
   list;
   /** @type {import('../drills/types.mjs').Section[] | undefined} */
   review;
+  // After harm, the review waits for a click, because it would spoil a second attempt.
+  hasAskedForReview = false;
   loadedFor = ''; // the facts that `list` and `review` depend on
 
   /**
@@ -55,10 +57,12 @@ export default class DrillPlace {
       this.name = name;
       history.replaceState(null, '', path('drill', name));
     }
-    const facts = JSON.stringify([state, name, seed, isReviewOpen, check?.verdict, shownLanguage()]);
+    if (!isReviewOpen) this.hasAskedForReview = false;
+    const showsReview = state === 'running' && isReviewOpen && (check?.verdict !== 'harmed' || this.hasAskedForReview);
+    const facts = JSON.stringify([state, name, seed, showsReview, check?.verdict, shownLanguage()]);
     if (facts !== this.loadedFor) {
       this.list = await read('drills');
-      this.review = state === 'running' && isReviewOpen ? (await read('drill', 'review')).sections : undefined;
+      this.review = showsReview ? (await read('drill', 'review')).sections : undefined;
       if (check?.verdict === 'passed') await loadPath(this.app);
       this.loadedFor = facts;
     }
@@ -118,6 +122,13 @@ export default class DrillPlace {
         ),
       ),
       h('p', null, t('Your own brokers stop meanwhile. They come back with their topics when you end the drill.')),
+      h(
+        'p',
+        null,
+        drill?.ends_course
+          ? t('You can solve this drill in the browser.')
+          : t("For this drill, you may need Kafka's tools in a terminal."),
+      ),
       again && h('p', null, h('a', { href: path('drill', other) }, t('The drill {} has not been ended.', other))),
       h(
         'p',
@@ -192,10 +203,17 @@ export default class DrillPlace {
     const verdict = check?.verdict;
     if (verdict === 'passed') return [onwardFrom(`drill-${name}`), this.button(t('End the drill'), 'end')];
     const isHarmed = verdict === 'harmed';
+    const askForReview = () => {
+      this.hasAskedForReview = true;
+      this.state.refresh.now();
+    };
     return [
       isHarmed && this.button(t('Start the drill again'), 'start', { look: 'plain strong', body: { again: true } }),
       this.button(check ? t('Check again') : t('Check'), 'check', { look: isHarmed ? 'plain' : 'plain strong' }),
       hints.length < total && this.button(t('Show hint {} of {}', hints.length + 1, total), 'hint'),
+      isHarmed &&
+        !this.review &&
+        h('button', { key: 'review', class: 'link', onclick: askForReview }, t('Read the review')),
       !isReviewOpen &&
         this.button(t('Give up'), 'give-up', {
           look: 'link',
