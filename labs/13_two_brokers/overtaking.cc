@@ -41,8 +41,9 @@ std::optional<Finding> overtaken_payment(const Model& model, const std::string& 
     if (first_overtaking.try_emplace(earlier.frame, record.frame).first->second != record.frame) {
       Finding finding = fail_with(
           {msg("the payments are sent in their order, also after an error"),
-           msg("frame {} sends {}, although frame {} was refused with the earlier {}", record.frame,
-               shown(record.value.value_or("")), earlier.frame, shown(earlier.value.value_or(""))),
+           msg("frame {}: the program sends {}, although the earlier {} was refused (frame {})",
+               record.frame, shown(record.value.value_or("")), shown(earlier.value.value_or("")),
+               earlier.frame),
            advice_for_misorder()},
           true);
       finding.headline = msg("a later payment could overtake a refused one");

@@ -20,7 +20,7 @@ def text_in_editor(page):
 
 
 def open_file(page, name):
-    button(region(page, "Your files"), name).click()
+    button(region(page, "Your files"), f"{name}.*").click()
     expect(region(page, "Your files").get_by_label(name, exact=True)).to_be_attached()
 
 

@@ -72,7 +72,7 @@ export function answersForm(editor, wrong) {
   return h(
     'section',
     { key: answers_file, class: 'question' },
-    h('p', { class: 'question-status' }, t('Your answer is saved in {}', answers_file)),
+    h('p', { class: 'question-status' }, t('Answers are saved in {}', answers_file)),
     entriesIn(file.text.split('\n')).map(field),
   );
 }

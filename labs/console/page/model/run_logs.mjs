@@ -26,16 +26,20 @@ export const deathIn = (beat) => beat?.steps.find(({ icon }) => icon === 'dead')
 /** @type {(state: any) => boolean} */
 export const hasTopics = (state) => [...state.partitions.values()].some(({ topic }) => !isInternal(topic));
 
-// A Produce has its offsets only with its response, and a JoinGroup its partitions only in the next generation.
-/** @type {(beats: any[], beat: any, frame: number) => any} */
-function withOutcome(beats, beat, frame) {
-  const { api, exchange } = beat?.steps.find((/** @type {any} */ step) => step.frame === frame) ?? {};
-  /** @type {(later: { settled: number, steps: { members?: unknown }[] }) => boolean} */
-  const hasOutcome = ({ settled, steps }) =>
-    api === 'JoinGroup'
-      ? steps.some(({ members }) => members)
-      : api === 'Produce' && settled >= exchange.response_time_us;
-  return beats.slice(beat?.index).find(hasOutcome) ?? beat;
+// The first beat that shows what the request did: its records in the log, or the generation after a JoinGroup.
+/** @type {(run: any, beat: any, frame: number, records: FoundRecord[]) => any} */
+function withOutcome(run, beat, frame, records) {
+  const later = run.beats().slice(beat?.index);
+  const { api, parts = [] } = beat?.steps.find((/** @type {any} */ step) => step.frame === frame) ?? {};
+  if (api === 'JoinGroup') {
+    return later.find((/** @type {any} */ { steps }) => steps.some((/** @type {any} */ step) => step.members)) ?? beat;
+  }
+  const sent = parts.map((/** @type {any} */ part) => ({ ...part, frame, offset: part.base ?? -1 }));
+  const stored = [...records, ...sent].find((record) => record.frame === frame && record.offset >= 0);
+  /** @type {(entry: any) => boolean} */
+  const isAppend = (entry) => entry.topic === stored.topic && entry.partition === stored.partition && entry.log_end > stored.offset;
+  const append = stored && run.entries.find(isAppend);
+  return (append && later.find((/** @type {any} */ { settled }) => settled >= append.time_us)) || beat;
 }
 
 /**
@@ -54,7 +58,7 @@ export function decidingBeat(run, finding) {
     const { time_us: sent = Infinity } = run.entries.find((/** @type {any} */ entry) => entry.frame === wanted) ?? {};
     return beatOfFrame(beats, wanted) ?? beats.findLast((/** @type {any} */ { time }) => time <= sent);
   };
-  const own = withOutcome(beats, beatOf(frame), frame);
+  const own = withOutcome(run, beatOf(frame), frame, finding.records);
   if (!own || !hasTopics(run.stateAt(own.settled))) return undefined;
   const fault = Math.max(...framesIn(finding.linked.fault));
   if (fault < frame) return own;
