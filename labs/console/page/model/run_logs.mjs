@@ -37,7 +37,8 @@ function withOutcome(run, beat, frame, records) {
   const sent = parts.map((/** @type {any} */ part) => ({ ...part, frame, offset: part.base ?? -1 }));
   const stored = [...records, ...sent].find((record) => record.frame === frame && record.offset >= 0);
   /** @type {(entry: any) => boolean} */
-  const isAppend = (entry) => entry.topic === stored.topic && entry.partition === stored.partition && entry.log_end > stored.offset;
+  const isAppend = (entry) =>
+    entry.topic === stored.topic && entry.partition === stored.partition && entry.log_end > stored.offset;
   const append = stored && run.entries.find(isAppend);
   return (append && later.find((/** @type {any} */ { settled }) => settled >= append.time_us)) || beat;
 }
@@ -48,7 +49,12 @@ function withOutcome(run, beat, frame, records) {
  * @type {(run: any, finding?: Finding) => any}
  */
 export function decidingBeat(run, finding) {
-  const [frame] = finding?.outcome === 'FAIL' ? framesIn(finding.linked.saw) : [];
+  const { records, frames } = finding?.outcome === 'FAIL' ? subjectOf(run, finding) : { records: [], frames: [] };
+  // Of two records that are compared, the later one decides.
+  const frame = Math.max(
+    frames[0] ?? 0,
+    ...records.map((found) => found.frame).filter((sent) => frames.includes(sent)),
+  );
   // No request shows what went wrong in a database. Its tables do, at the end.
   if (!finding || !frame || run.pictures.some((/** @type {{ kind: string }} */ { kind }) => kind === 'tables')) {
     return undefined;
@@ -58,7 +64,7 @@ export function decidingBeat(run, finding) {
     const { time_us: sent = Infinity } = run.entries.find((/** @type {any} */ entry) => entry.frame === wanted) ?? {};
     return beatOfFrame(beats, wanted) ?? beats.findLast((/** @type {any} */ { time }) => time <= sent);
   };
-  const own = withOutcome(run, beatOf(frame), frame, finding.records);
+  const own = withOutcome(run, beatOf(frame), frame, records);
   if (!own || !hasTopics(run.stateAt(own.settled))) return undefined;
   const fault = Math.max(...framesIn(finding.linked.fault));
   if (fault < frame) return own;
