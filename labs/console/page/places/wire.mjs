@@ -13,7 +13,7 @@ const rest_ms_max = 500;
 
 // The other pages ask the brokers themselves.
 const nothingRecorded = ({ labs, drill }) => h('main', { class: 'welcome' },
-  h('h1', null, 'Nothing is recorded here'),
+  h('h1', null, t('Nothing is recorded here')),
   drill ? h('p', null, t('The Wire page is off during a drill, because a real cluster keeps no such recording.'), ' ',
     h('a', { href: '/drill' }, t('Back to the drill'))) : h('p', null, 'This page shows what clients and brokers say to each other. ',
     labs === false ? "It needs a broker's live recording, which the console's option --live names." : [h('code', null, './lab up'),
@@ -132,6 +132,7 @@ export default class WirePlace {
   }
 
   about() {
+    if (this.app.console.drill) return undefined;
     const { live, skipped, isConnected } = this.follower;
     const dropped = live.dropped + skipped;
     const word = !isConnected ? `○ ${t('not connected')}` : this.follows ? `● ${t('live')}` : `‖ ${t('held')}`;
