@@ -58,8 +58,9 @@ BrokerLink::BrokerLink(ClientConnection connection, const NetworkConfig& config)
       client_id_(config.client_id),
       idle_max_ms_(config.idle_max_ms) {}
 
-// The first question on a connection. A broker that does not know the version asked answers in
-// version 0, which then does not decode: it is asked again in that one.
+// Sends ApiVersions, the first request on a connection. A broker that does not support the
+// request's version responds in version 0, which fails to decode. The request is then repeated in
+// version 0.
 Result<> BrokerLink::learn_versions(const std::string& software_name, int64_t timeout_ms) {
   const ApiVersionsRequest request{software_name, std::string(kraftlab_version)};
   versions_[static_cast<int16_t>(ApiKey::ApiVersions)] = {0, ApiVersionsRequest::max_version};

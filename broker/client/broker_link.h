@@ -3,8 +3,8 @@
 //   auto link = TRY(BrokerLink::open(address, config));
 //   auto answer = TRY(link.ask<MetadataResponse>(request, timeout_ms));
 //
-// Each request has the highest version that both sides know. `highest_version` holds back where a
-// later version says things in another way.
+// Each request uses the highest version that both sides support. The caller lowers
+// `highest_version` if a later version changes the meaning of the fields.
 #pragma once
 
 #include <functional>
@@ -20,12 +20,12 @@
 
 namespace kafka {
 
-// An error of a link, as the exception that Java's client throws.
+// Converts a link's error to the exception that Java's client throws for it.
 [[nodiscard]] ToolError client_error(const Error& error);
 
 class BrokerLink {
  public:
-  // A request that was sent.
+  // Identifies a request that was sent and still awaits its response.
   struct Pending {
     int32_t correlation_id = 0;
     int16_t version = 0;
@@ -43,7 +43,7 @@ class BrokerLink {
     return receive<Response>(pending);
   }
 
-  // Several requests may be in flight. Their answers come in the same order.
+  // Sends a request without waiting. Several may be in flight, and the responses arrive in order.
   template <Message Request>
   [[nodiscard]] Result<Pending> send(const Request& request, int64_t timeout_ms,
                                      int16_t highest_version) {
@@ -58,18 +58,20 @@ class BrokerLink {
     return decode<Response>(body, pending.version);
   }
 
-  // The records of the last answer point into this.
+  // Returns the bytes of the last response. That response's records point into them.
   [[nodiscard]] const std::shared_ptr<const Bytes>& last_frame() const { return last_frame_; }
   void release_last_frame() { last_frame_.reset(); }
   [[nodiscard]] const std::map<int16_t, VersionRange>& versions() const { return versions_; }
   [[nodiscard]] bool offers(ApiKey key, int16_t version) const;
-  // The highest of these versions that the broker knows.
+  // Returns the highest version in the range `described` that the broker supports.
   [[nodiscard]] Result<int16_t> version_for(ApiKey key, VersionRange described) const;
   [[nodiscard]] const ClientConnection& connection() const { return connection_; }
-  // The broker has closed it, it was idle for too long, or its SASL session ends soon.
+  // Whether the link must be replaced: the broker has closed it, it was idle for too long, or its
+  // SASL session ends soon.
   [[nodiscard]] bool is_stale() const;
-  // For a request that another broker could answer as well. The connection to a paused or unplugged
-  // broker stays open, so after an idle time the broker has first_look_ms to answer ApiVersions.
+  // Checks that the broker is alive, before a request that any broker could serve. The connection
+  // to a paused or unplugged broker stays open, so after an idle period the broker must respond to
+  // ApiVersions within first_look_ms.
   [[nodiscard]] Result<> check_responsive(const NetworkConfig& config);
 
  private:

@@ -17,10 +17,10 @@ class Channel {
  public:
   Channel(const NetworkConfig& config, const Worker& worker) : config_(config), worker_(worker) {}
 
-  // Call it only while no request is in flight: it may replace the link.
+  // Returns a link to the address. It may replace the current link, so no request may be in flight.
   [[nodiscard]] ToolResult<BrokerLink*> connect(const HostPort& address,
                                                 int64_t timeout_ms_max = INT64_MAX);
-  // One attempt, at the next of the addresses. Returns that address.
+  // Makes one connection attempt, taking the addresses in turn. Returns the address that it used.
   [[nodiscard]] ToolResult<HostPort> connect_to_any(const std::vector<HostPort>& addresses);
 
   // `wait_ms` is how long the broker may hold the request on purpose.
@@ -38,7 +38,7 @@ class Channel {
     return std::move(*response);
   }
 
-  // Null while it is not connected.
+  // Returns the current link, or null if the channel is not connected.
   [[nodiscard]] BrokerLink* link() { return link_ ? &*link_ : nullptr; }
   void close() { link_.reset(); }
   void close_if_stale();
@@ -47,9 +47,9 @@ class Channel {
   const NetworkConfig& config_;
   const Worker& worker_;
   std::optional<BrokerLink> link_;
-  std::map<std::string, int64_t> failures_;  // in a row, by address
+  std::map<std::string, int64_t> failures_;  // The number of consecutive failures for each address.
   size_t turn_ = 0;
-  int64_t failed_turns_ = 0;  // in a row
+  int64_t failed_turns_ = 0;  // The number of consecutive failures of connect_to_any().
 };
 
 }  // namespace kafka

@@ -19,7 +19,7 @@ std::vector<ClientProperty> all_client_properties() {
   return all;
 }
 
-// librdkafka also takes t, f, 1 and 0.
+// Normalizes a boolean to "true" or "false". As in librdkafka, t, f, 1 and 0 are valid too.
 std::optional<std::string> boolean_word(std::string_view value) {
   const std::string word = lower_case(value);
   if (word == "true" || word == "t" || word == "1") {
@@ -56,7 +56,8 @@ ToolResult<ClientConfig> ClientConfig::make(ClientKind kind, const ClientPropert
       TRY(config.check_support(property));
     }
   }
-  // add-controller is given the whole configuration of a server.
+  // The command add-controller receives a server's whole configuration, so it does not warn of
+  // unknown properties.
   if (kind != ClientKind::Admin || !config.is_given("node.id")) {
     warn_about_unknown(config.given_, names, "Kafka's clients");
   }

@@ -1,8 +1,8 @@
 // ClientConfig: the properties of one client, checked against the table and with its defaults.
 //
-// No property is ignored in silence: it is honored, refused by name, or named in a warning. The
-// exceptions mean nothing to Apache Kafka's client either: properties of another kind of client,
-// and ssl.* or sasl.* while security.protocol does not use them.
+// Every property is honored, refused by name, or named in a warning. Only properties that Apache
+// Kafka's client also ignores are ignored silently: those of another kind of client, and ssl.* or
+// sasl.* while security.protocol does not use them.
 #pragma once
 
 #include <cstdint>
@@ -34,10 +34,11 @@ class ClientConfig {
   [[nodiscard]] bool uses_tls() const { return text("security.protocol").ends_with("ssl"); }
   [[nodiscard]] bool uses_sasl() const { return text("security.protocol").starts_with("sasl"); }
 
-  // It refers to this. A name that is neither given nor has a default is not set.
+  // Returns a view of the properties that must not outlive this object. In the view, a property
+  // without a value or a default is unset.
   [[nodiscard]] Settings settings() const;
 
-  // "Invalid value <value> for configuration <name>: <why>"
+  // Returns the error "Invalid value <value> for configuration <name>: <why>".
   [[nodiscard]] std::unexpected<ToolError> invalid(std::string_view name,
                                                    std::string_view why) const;
 
@@ -48,7 +49,8 @@ class ClientConfig {
   [[nodiscard]] ToolResult<> check_support(const ClientProperty& property) const;
 
   ClientProperties given_;
-  ClientProperties values_;  // booleans and words that match in any case are in lower case
+  // The effective values. Booleans and case-insensitive words are stored in lower case.
+  ClientProperties values_;
 };
 
 }  // namespace kafka

@@ -1,4 +1,4 @@
-// --command-config for programs that are no tools of Apache Kafka: the console and the tap.
+// Reads --command-config for the programs that Apache Kafka does not have: the console and the tap.
 #pragma once
 
 #include <string>
@@ -8,12 +8,12 @@
 
 namespace kafka {
 
-// What to do about a broker that accepts a connection and then hangs up or talks nonsense.
+// The advice for a broker that accepts a connection, and then closes it or sends invalid bytes.
 inline constexpr std::string_view give_client_properties =
     "if this listener uses TLS or SASL, pass client properties with its security.protocol: "
     "--command-config FILE";
 
-// Only how to secure a connection: `tls` and `sasl`. Call it before any thread starts.
+// Reads a properties file, and fills in only `tls` and `sasl`. Call it before any thread starts.
 [[nodiscard]] inline ToolResult<NetworkConfig> read_security_config(const std::string& path) {
   const auto properties = TRY(read_client_properties(path));
   const auto config = TRY(ClientConfig::make(ClientKind::Admin, properties));

@@ -20,7 +20,8 @@ namespace kafka {
 
 namespace {
 
-constexpr size_t frame_bytes_max = 512u << 20;  // of a response; a broker sends far less
+// The largest response that the client accepts. Brokers send far less.
+constexpr size_t frame_bytes_max = 512u << 20;
 
 void set_socket_option(int fd, int level, int option, int value) {
   if (value > 0) {
@@ -130,7 +131,7 @@ Result<Bytes> ClientConnection::receive(int64_t deadline_ms) {
     return broken(fmt::format("answered with a frame of {} bytes: not a Kafka broker?", size));
   }
   Bytes body;
-  // Grows with what arrives: a wrong size does not make us allocate it.
+  // The buffer grows as bytes arrive, so a wrong size prefix causes no large allocation.
   while (body.size() < static_cast<size_t>(size)) {
     const size_t begin = body.size();
     body.resize(std::min<size_t>(static_cast<size_t>(size), begin + (2u << 20)));

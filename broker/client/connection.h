@@ -1,8 +1,7 @@
 // ClientConnection: one TCP connection to a broker, plain or with TLS, that carries frames.
 //
-// Blocking on purpose: each wait has a deadline, and another thread can cancel it. Errors are
-// sentences that name the address and what the system said; after an error the connection is of no
-// further use.
+// Calls block on purpose: each wait has a deadline, and another thread can cancel it. An error
+// names the address and the system's reason. After an error, the connection is unusable.
 #pragma once
 
 #include <cstdint>
@@ -21,8 +20,8 @@ namespace kafka {
 
 class ClientConnection {
  public:
-  // Tries every address that the name has. All waits end when `cancel_descriptor` (-1: none) is
-  // readable. Deadlines are times of steady_clock_ms().
+  // Connects, trying every address that the host name resolves to. Every wait ends when
+  // `cancel_descriptor` becomes readable; -1 disables that. Deadlines are in steady_clock_ms().
   [[nodiscard]] static Result<ClientConnection> open(const HostPort& address,
                                                      const NetworkConfig& config,
                                                      int64_t deadline_ms, int cancel_descriptor);
@@ -35,19 +34,20 @@ class ClientConnection {
 
   [[nodiscard]] const HostPort& address() const { return address_; }
 
-  // A whole frame, with its size.
+  // Sends a whole frame, which includes its size prefix.
   [[nodiscard]] Result<> send(std::span<const uint8_t> frame, int64_t deadline_ms);
-  // The next frame, without its size.
+  // Returns the next frame, without its size prefix.
   [[nodiscard]] Result<Bytes> receive(int64_t deadline_ms);
 
-  // Whether a frame has begun to arrive. Also returns when `wake_descriptor` is readable.
+  // Waits for input, and returns whether a frame has begun to arrive. The wait also ends when
+  // `wake_descriptor` becomes readable.
   [[nodiscard]] bool wait_for_input(int64_t deadline_ms, int wake_descriptor) const;
   [[nodiscard]] bool is_closed_by_peer() const;
 
  private:
   ClientConnection(HostPort address, int cancel_descriptor)
       : address_(std::move(address)), cancel_descriptor_(cancel_descriptor) {}
-  // 0, or the system's error.
+  // Returns 0 on success, or an errno value.
   [[nodiscard]] int connect(const addrinfo& target, const NetworkConfig& config,
                             int64_t deadline_ms);
   [[nodiscard]] Result<> shake_hands(int64_t deadline_ms);

@@ -1,5 +1,5 @@
-// CoordinatorChannel: asks the coordinator of a group or a transactional id, and finds it again
-// after it has moved or failed.
+// CoordinatorChannel: sends requests to the coordinator of a group or a transactional id, and finds
+// that coordinator again after it has moved or failed.
 #pragma once
 
 #include <optional>
@@ -21,7 +21,7 @@ class CoordinatorChannel {
                      CoordinatorType type, std::string key)
       : channel_(config, worker), metadata_(metadata), type_(type), key_(std::move(key)) {}
 
-  // One attempt. Pass the error codes of the answer to check().
+  // Sends the request once, without retries. Pass the response's error codes to check().
   template <Message Response, Message Request>
   [[nodiscard]] ToolResult<Response> ask(const Request& request,
                                          int16_t highest_version = Request::max_version,

@@ -1,7 +1,7 @@
-// The properties that a user gives to a tool: a file, and over it key=value words.
+// The properties that a user gives to a tool: a file, and key=value arguments that override it.
 //
-// Each source gets Java's names before it meets another. So no spelling of a property escapes a
-// tool's checks, or wins against a source of higher rank.
+// Each source's names are converted to Java's before the sources are merged. So librdkafka's name
+// for a property cannot escape a tool's checks, or override a source with higher priority.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@
 
 namespace kafka {
 
-// None without a path.
+// Reads a properties file. Without a path, the result is empty.
 [[nodiscard]] inline ToolResult<ClientProperties> file_properties(
     const std::optional<std::string>& path) {
   if (!path) {

@@ -22,7 +22,7 @@ Symbol* find(const char* name) {
   return library().find<Symbol>(name);
 }
 
-// What is used of the library, with the types that its header declares.
+// The GSSAPI functions and constants that this file uses, with the types from the library's header.
 struct Symbols {
   decltype(&gss_acquire_cred) acquire_cred = find<decltype(gss_acquire_cred)>("gss_acquire_cred");
   decltype(&gss_delete_sec_context) delete_sec_context =
@@ -52,12 +52,12 @@ struct Session : Symbols {
   gss_name_t service = GSS_C_NO_NAME;
   gss_cred_id_t credentials = GSS_C_NO_CREDENTIAL;
   gss_ctx_id_t context = GSS_C_NO_CONTEXT;
-  OM_uint32 minor = 0;  // every function leaves the mechanism's status here
+  OM_uint32 minor = 0;  // Every GSSAPI call stores its minor status here.
 
   Session() = default;
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
-  ~Session() {  // a handle that was never set is no error worth reporting
+  ~Session() {  // Errors are ignored, because some handles may never have been set.
     delete_sec_context(&minor, &context, GSS_C_NO_BUFFER);
     release_cred(&minor, &credentials);
     release_name(&minor, &service);
@@ -70,7 +70,7 @@ struct Session : Symbols {
     return text;
   }
 
-  // Of a function's result: whether the exchange has to continue.
+  // Checks a GSSAPI call's major status, and returns whether the exchange must continue.
   Result<bool> check(OM_uint32 major) {
     if (GSS_ERROR(major) == 0) {
       return (major & GSS_S_CONTINUE_NEEDED) != 0;
@@ -98,7 +98,8 @@ ToolResult<> prepare_kerberos(const SaslLogin& login) {
   }
   if (const std::string keytab = login.option("keyTab"); !keytab.empty()) {
     ::setenv("KRB5_CLIENT_KTNAME", keytab.c_str(), 1);
-    ::setenv("KRB5CCNAME", "MEMORY:kafka-tools", 1);  // the user's own tickets stay as they are
+    // A private cache leaves the user's own tickets unchanged.
+    ::setenv("KRB5CCNAME", "MEMORY:kafka-tools", 1);
   } else if (const std::string cache = login.option("ticketCache"); !cache.empty()) {
     ::setenv("KRB5CCNAME", cache.c_str(), 1);
   }

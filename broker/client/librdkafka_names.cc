@@ -70,7 +70,7 @@ constexpr auto reset_policies = std::to_array<Renaming>({
     {"error", "none"},
 });
 
-// The value in the unit of Java's property.
+// Converts the value of a librdkafka property to the unit of its Java equivalent.
 std::string java_value(std::string_view name, const std::string& value) {
   const auto number = parse_number(trim(value), -1, INT32_MAX);
   if (name == "queue.buffering.max.kbytes" && number) {

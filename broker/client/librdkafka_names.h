@@ -1,5 +1,5 @@
-// librdkafka's names for properties and values. The tools take them beside Java's, so one file of
-// properties serves kcat and the tools. Pure.
+// librdkafka's names for properties and values. The tools accept them as well as Java's, so one
+// properties file serves both kcat and the tools. Pure.
 #pragma once
 
 #include <span>
@@ -9,10 +9,10 @@
 
 namespace kafka {
 
-// Renames what Java has another name for. If both names are given, librdkafka's wins.
+// Replaces librdkafka's names and values with Java's. If both names are given, librdkafka's wins.
 [[nodiscard]] ClientProperties with_java_names(ClientProperties properties);
 
-// What the tools honor although Java has no name for it.
+// Returns the librdkafka properties that the tools honor although Java has no equivalent.
 [[nodiscard]] std::span<const ClientProperty> librdkafka_properties();
 
 }  // namespace kafka

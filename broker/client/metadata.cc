@@ -9,7 +9,9 @@ namespace kafka {
 
 namespace {
 
-constexpr int64_t updates_per_broker_max = 5;  // without news: that broker may be cut off
+// After this many updates without a change, the client asks another broker, because the current one
+// may be cut off from the cluster.
+constexpr int64_t updates_per_broker_max = 5;
 
 TopicView topic_view_of(const MetadataResponse::MetadataResponseTopic& topic,
                         const std::map<int32_t, HostPort>& brokers) {
@@ -69,7 +71,8 @@ ToolResult<ClusterView> fetch_cluster_view(Channel& channel, const HostPort& add
   ClusterView view;
   view.requested_ms = steady_clock_ms();
   const auto response = TRY(channel.ask<MetadataResponse>(address, request));
-  if (response.brokers.empty()) {  // it is starting, or asks the client to bootstrap again
+  // The broker is starting, or it asks the client to bootstrap again.
+  if (response.brokers.empty()) {
     return std::unexpected(client_error({ErrorCode::LeaderNotAvailable, "No broker is known."}));
   }
   for (const auto& broker : response.brokers) {
@@ -124,7 +127,7 @@ void Metadata::step() {
   if (!std::exchange(is_requested_, false) && steady_clock_ms() < due_ms) {
     lock.unlock();
     if (steady_clock_ms() - view_.requested_ms > mul_sat(config_.retry_backoff.max_ms, 3)) {
-      fruitless_updates_ = 0;  // nobody waits for news
+      fruitless_updates_ = 0;  // No update was requested for a while, so reset the backoff.
     }
     worker_.wait_until(due_ms);
     return;
@@ -159,7 +162,7 @@ ToolResult<ClusterView> Metadata::fetch(const std::optional<std::set<std::string
 void Metadata::accept(ClusterView view) {
   bool lacks_something = false;
   for (auto& [name, topic] : view.topics) {
-    // A broker may be behind the one that answered before.
+    // Keep leaders with a higher epoch, because this broker may lag behind the one asked before.
     const auto before = view_.topics.find(name);
     for (size_t i = 0; before != view_.topics.end() && before->second.id == topic.id &&
                        !topic.id.is_zero() && i < topic.leaders.size();
@@ -185,7 +188,8 @@ void Metadata::accept(ClusterView view) {
   listener_(view);
 }
 
-// Not at the first answer: that one is the same for a topic that the broker is creating.
+// Warns once about each missing topic. It lets the first responses pass, because a topic that the
+// broker is creating also looks missing.
 void Metadata::warn_about_missing(const ClusterView& view) {
   for (const auto& [name, topic] : view.topics) {
     if (config_.warns && is_retriable(topic.error) && fruitless_updates_ >= 2 &&

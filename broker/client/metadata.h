@@ -1,7 +1,8 @@
 // Metadata: a worker that keeps a client's view of brokers and leaders up to date.
 //
-// It asks again after metadata.max.age.ms, when the client reports an error, and while a topic is
-// missing or a partition has no leader. If no known broker answers, it bootstraps again.
+// The worker sends a Metadata request after metadata.max.age.ms, when the client reports an error,
+// and while a topic is missing or a partition has no leader. If no known broker responds, it
+// bootstraps again.
 #pragma once
 
 #include <functional>
@@ -30,7 +31,7 @@ struct TopicView {
   Uuid id;
   ErrorCode error = ErrorCode::None;
   bool is_internal = false;
-  std::vector<PartitionLeader> leaders;  // by partition
+  std::vector<PartitionLeader> leaders;  // Indexed by partition number.
 
   friend bool operator==(const TopicView&, const TopicView&) = default;
 };
@@ -38,16 +39,16 @@ struct TopicView {
 struct ClusterView {
   std::map<int32_t, HostPort> brokers;
   std::map<std::string, TopicView> topics;
-  int64_t requested_ms = 0;  // the view is at least as new as this
+  int64_t requested_ms = 0;  // When the request was sent. The view is at least this recent.
 
-  // The id is -1 if the partition or its leader is unknown.
+  // Returns the partition's leader, whose id is -1 if the partition or its leader is unknown.
   [[nodiscard]] PartitionLeader leader_of(const TopicPartition& partition) const;
   [[nodiscard]] int32_t partition_count(const std::string& topic) const;
   // Fails if the topic's name is invalid or the client may not see it.
   [[nodiscard]] ToolResult<> check_access(const std::string& topic) const;
 };
 
-// Without `topics`, these two ask for all.
+// Without `topics`, this function and fetch_cluster_view() ask for all topics.
 template <class Names = std::vector<std::string>>
 [[nodiscard]] MetadataRequest metadata_request(const std::optional<Names>& topics,
                                                bool creates_topics = false) {
@@ -65,13 +66,13 @@ template <class Names = std::vector<std::string>>
     Channel& channel, const HostPort& address, const std::optional<std::set<std::string>>& topics,
     bool creates_topics);
 
-// An error of a partition or a topic, in the words of Java's client.
+// Returns a partition's or a topic's error with the message that Java's client gives it.
 [[nodiscard]] ToolError topic_error(int16_t code, const std::string& topic,
                                     const std::optional<std::string>& message = {});
 
 class Metadata {
  public:
-  // Runs in the worker. An error is one that a retry does not mend.
+  // The listener runs on the worker's thread. Retriable errors are not passed to it.
   using Listener = std::function<void(const ToolResult<ClusterView>&)>;
 
   explicit Metadata(const NetworkConfig& config) : config_(config), channel_(config, worker_) {}
@@ -79,14 +80,14 @@ class Metadata {
   Metadata& operator=(const Metadata&) = delete;
   ~Metadata() { stop(); }
 
-  // Without `topic` it watches all topics.
+  // Starts the worker. Without `topic`, the worker watches all topics.
   void start(const std::optional<std::string>& topic, bool creates_topics, Listener listener);
   void stop() { worker_.stop(); }
 
   // Any thread may call these.
   void request_update();
   void watch(const std::set<std::string>& topics);
-  // Where to send requests that any broker can answer. Never empty.
+  // Returns the addresses for requests that any broker can serve. The list is never empty.
   [[nodiscard]] std::vector<HostPort> addresses() const;
 
  private:
@@ -100,7 +101,7 @@ class Metadata {
   Channel channel_;
   Listener listener_;
   bool creates_topics_ = false;
-  int64_t fruitless_updates_ = 0;  // in a row
+  int64_t fruitless_updates_ = 0;  // The number of consecutive updates that changed no topic.
   std::set<std::string> reported_missing_;
 
   mutable std::mutex mutex_;

@@ -1,4 +1,5 @@
-// How a client connects and retries: what the producer, the consumer and the admin client share.
+// NetworkConfig: the settings for connections and retries that the producer, the consumer and the
+// admin client share.
 #pragma once
 
 #include <cstdint>
@@ -20,15 +21,15 @@ struct Backoff {
   [[nodiscard]] int64_t after(int64_t earlier_failures) const;
 };
 
-// How long a broker may stay silent when another one could be asked instead. The kernel accepts
-// connections for a paused process, so only silence gives it away.
+// How long the client waits for a silent broker if it could ask another one. The kernel accepts
+// connections for a paused process, so only a timeout detects it.
 inline constexpr int64_t first_look_ms = 500;
 
 struct NetworkConfig {
   std::vector<HostPort> bootstrap;
   std::string client_id;
   std::string software_name = "kraftlab-tools";
-  bool warns = true;  // on stderr, about failures that it retries
+  bool warns = true;  // Whether failures that the client retries are reported on stderr.
   int32_t request_timeout_ms = 0;
   int64_t idle_max_ms = 0;
   int64_t metadata_age_max_ms = 0;
@@ -36,7 +37,7 @@ struct NetworkConfig {
   Backoff retry_backoff;
   Backoff reconnect_backoff;
   Backoff setup_timeout;
-  int32_t send_buffer_bytes = 0;  // 0 or less: the system chooses
+  int32_t send_buffer_bytes = 0;  // With 0 or less, the operating system chooses the size.
   int32_t receive_buffer_bytes = 0;
   int address_family = 0;
   std::optional<TlsContext> tls;

@@ -15,17 +15,18 @@ struct ClientProperty {
   enum class Type : uint8_t { Boolean, Short, Int, Long, Double, String, Password, List, Class };
   enum class Support : uint8_t {
     Honored,
-    Replaced,        // Apache Kafka's tools replace the value with their own
-    WithoutMeaning,  // accepted with a warning
-    Refused,         // unless it has its default value
+    Replaced,        // Apache Kafka's tools replace the value with their own.
+    WithoutMeaning,  // The property has no effect, and is accepted with a warning.
+    Refused,         // Any value except the default is an error.
   };
 
   std::string_view name;
-  std::string_view clients;  // the letters of ClientKind
+  std::string_view clients;  // The ClientKind letters of the clients that have this property.
   Type type;
-  std::string_view default_value;  // empty also stands for null
+  std::string_view default_value;  // An empty default also stands for Java's null.
   Support support;
-  // "0.." or "1..17" for numbers, "a, b" for words. Words in capitals match in any case.
+  // The allowed values: "0.." or "1..17" for numbers, "a, b" for words. Words in capitals are
+  // case-insensitive.
   std::string_view allowed = {};
 };
 

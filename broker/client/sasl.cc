@@ -15,7 +15,7 @@ namespace kafka {
 
 namespace {
 
-// The last semicolon may be missing.
+// Parses the options in sasl.jaas.config. The final semicolon is optional.
 ToolResult<std::map<std::string, std::string>> jaas_options(std::string_view text) {
   text = trim(text);
   const Warn warn = [](const std::string& what) { warn_about_config("sasl.jaas.config: " + what); };
@@ -28,7 +28,7 @@ ToolResult<std::map<std::string, std::string>> jaas_options(std::string_view tex
   return std::move(module->options);
 }
 
-// Of several modules, the first one's options win.
+// Reads the options of the JAAS file's section KafkaClient. If modules disagree, the first wins.
 ToolResult<std::map<std::string, std::string>> jaas_file_options(const ClientConfig& config) {
   const std::string path = jaas_file_path();
   if (path.empty()) {
@@ -52,7 +52,7 @@ ToolResult<std::map<std::string, std::string>> jaas_file_options(const ClientCon
   return options;
 }
 
-// librdkafka's "principal=alice scope=a,b lifeSeconds=60 extension_x=y"
+// Converts librdkafka's "principal=alice scope=a,b lifeSeconds=60 extension_x=y" to JAAS options.
 void add_token_options(const std::string& text, SaslLogin& login) {
   ClientProperties given = parse_key_values(split(text, ' '));
   login.options["unsecuredLoginStringClaim_" + text_of(given, "principalClaimName", "sub")] =

@@ -14,18 +14,19 @@ namespace kafka {
 
 struct SaslLogin {
   std::string mechanism;
-  std::map<std::string, std::string> options;  // under the names that sasl.jaas.config has
-  SaslClient::Login credentials;               // for all mechanisms but GSSAPI
+  // The options, under their names in sasl.jaas.config.
+  std::map<std::string, std::string> options;
+  SaslClient::Login credentials;  // Every mechanism except GSSAPI uses these credentials.
 
-  // Empty if it is not set.
+  // Returns an option's value, or an empty string if it is not set.
   [[nodiscard]] std::string option(const std::string& name) const;
 };
 
-// Reads the sasl.* properties. If they hold no login, it is the section KafkaClient of the JAAS file
-// that KAFKA_OPTS names.
+// Reads the sasl.* properties. If they contain no credentials, it reads the section KafkaClient of
+// the JAAS file that KAFKA_OPTS names.
 [[nodiscard]] ToolResult<SaslLogin> make_sasl_login(const ClientConfig& config);
 
-// Sends one message to the broker, and returns its answer.
+// Sends one SASL message to the broker, and returns the broker's response.
 using SaslExchange = std::function<Result<std::string>(const std::string& message)>;
 
 [[nodiscard]] Result<> authenticate(const SaslLogin& login, const std::string& host,

@@ -1,4 +1,4 @@
-// What ListOffsets takes in place of a timestamp.
+// The special values that ListOffsets accepts in place of a timestamp.
 #pragma once
 
 #include <cstdint>

@@ -14,7 +14,8 @@ namespace kafka {
 
 namespace {
 
-// PEM is text, which an editor may have saved in any encoding. Other bytes stay as they are.
+// Converts a PEM file to UTF-8, because an editor may have saved it in another encoding. Bytes that
+// are not text stay unchanged.
 std::string as_pem_text(const std::string& bytes) {
   const auto decoded = decode_user_text(bytes);
   return decoded ? decoded->text : bytes;
@@ -44,7 +45,7 @@ ToolResult<> load_authorities(SSL_CTX* context, const ClientConfig& config) {
                                           : config.invalid("ssl.ca.location", openssl_reason());
 }
 
-// librdkafka's two files count as the text of ssl.keystore.key.
+// Returns the settings with librdkafka's certificate file and key file added to ssl.keystore.key.
 ToolResult<Settings> with_key_files(const ClientConfig& config) {
   std::string pem = config.text("ssl.keystore.key");
   for (const char* name : {"ssl.certificate.location", "ssl.key.location"}) {

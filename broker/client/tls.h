@@ -30,10 +30,10 @@ class TlsSession {
  public:
   TlsSession(const TlsContext& context, const std::string& host);
 
-  // False while it needs more input.
+  // Continues the handshake. Returns false while it needs more input.
   [[nodiscard]] Result<bool> handshake();
   [[nodiscard]] Result<> write(std::span<const uint8_t> plain);
-  // The number of bytes read; 0 while it needs more input.
+  // Returns the number of decrypted bytes, or 0 if the session needs more input.
   [[nodiscard]] Result<size_t> read(std::span<uint8_t> plain);
 
   void add_input(std::span<const uint8_t> encrypted);

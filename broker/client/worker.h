@@ -31,16 +31,16 @@ class Worker {
   // Ends the current or the next wait_until().
   void wake() const;
 
-  // For the thread itself.
+  // The worker's own thread calls these functions.
   [[nodiscard]] bool is_stopping() const { return stopping_; }
-  void wait_until(int64_t deadline_ms) const;  // for a second at most
-  void pause(int64_t ms) const;                // wake() does not end it
+  void wait_until(int64_t deadline_ms) const;  // Waits for one second at most.
+  void pause(int64_t ms) const;                // Unlike wait_until(), this ignores wake().
   [[nodiscard]] int cancel_descriptor() const { return cancel_descriptor_; }
   [[nodiscard]] int wake_descriptor() const { return wake_descriptor_; }
 
  private:
   int cancel_descriptor_;
-  int wake_descriptor_;  // readable if wake() was called since the step began
+  int wake_descriptor_;  // An eventfd that is readable if wake() was called since the step began.
   std::atomic<bool> stopping_ = false;
   std::thread thread_;
 };

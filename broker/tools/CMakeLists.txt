@@ -1,4 +1,4 @@
-# The tools of a first message and of lab 01. As a program of their own, they stand in until all are built.
+# The tools that a first message and lab 01 need. kafka-first-tools provides them until kafka-tools is built.
 set(first_tools absent.cc first_tools.cc server_stop.cc storage.cc)
 file(GLOB sources CONFIGURE_DEPENDS common/*.cc console/*.cc topics/*.cc)
 add_library(kafka_first_tools OBJECT ${first_tools} ${sources} ../io/files.cc)

@@ -1,4 +1,5 @@
-// A file of text that a tool is given, read as broker/io/user_file.h reads it.
+// Reads a text file that the user names to a tool, in any encoding that broker/io/user_file.h
+// accepts.
 #pragma once
 
 #include <string>

@@ -1,9 +1,9 @@
 // JavaPattern: a regular expression from a tool's command line, with the meaning that it has in
-// java.util.regex. Pure but for warnings.
+// java.util.regex. It does no I/O except for printing warnings.
 //
-// A broker matches with RE2, as Apache Kafka's does (base/pattern.h). A tool needs more: people
-// write ^(?!__).* for "no internal topics". So Boost.Regex matches, which backtracks like Java.
-// Where the two read the same text differently, the text is translated or refused.
+// A broker matches with RE2, as Apache Kafka's does (base/pattern.h). A tool also needs lookahead,
+// because people write ^(?!__).* for "no internal topics". So tools use Boost.Regex, which
+// backtracks like Java. Syntax that Boost and Java read differently is translated or refused.
 #pragma once
 
 #include <cstddef>
@@ -18,18 +18,19 @@
 
 namespace kafka {
 
-// Finds the first match that starts at `from` or later, as begin and end.
+// Finds the first match that starts at `from` or later, and returns its begin and end positions.
 using RegexSearch =
     std::function<std::optional<std::pair<size_t, size_t>>(std::string_view text, size_t from)>;
 
-// With `whole`, only all of the text matches. Fails with a PatternSyntaxException.
+// Compiles an expression, or fails with a PatternSyntaxException. With `whole`, a match must cover
+// the entire text.
 [[nodiscard]] ToolResult<RegexSearch> compile_java_regex(std::string_view expression, bool whole);
 
 class JavaPattern {
  public:
   [[nodiscard]] static ToolResult<JavaPattern> parse(std::string_view expression);
 
-  // The text as a whole, not a part of it.
+  // Whether the entire text matches the pattern.
   [[nodiscard]] bool matches(std::string_view text) const { return search_(text, 0).has_value(); }
 
  private:
@@ -38,14 +39,14 @@ class JavaPattern {
   RegexSearch search_;
 };
 
-// A regular expression that cuts text into pieces. "|", "." or "**" cannot do that in Java; here
-// they stand for themselves, with a warning that names `option`.
+// Separator: a regular expression that splits text. Java cannot split at "|", "." or "**". Here
+// they are taken literally, with a warning that names `option`.
 class Separator {
  public:
   [[nodiscard]] static ToolResult<Separator> parse(std::string_view expression,
                                                    std::string_view option);
 
-  // Without the empty pieces at the end, like Java's split().
+  // Splits the text and drops empty pieces at the end, like Java's split().
   [[nodiscard]] std::vector<std::string_view> split(std::string_view text) const;
 
  private:

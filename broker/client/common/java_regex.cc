@@ -88,11 +88,12 @@ class RegexTranslator {
     if (flags[1] != '?' || flags.find_first_not_of("imsduU-", 2) != flags.size() - 1) {
       return unsupported(flags);
     }
-    std::erase_if(flags, [](char c) { return c == 'd' || c == 'u' || c == 'U'; });  // for non-ASCII
+    // These flags only affect non-ASCII characters, so they are dropped.
+    std::erase_if(flags, [](char c) { return c == 'd' || c == 'u' || c == 'U'; });
     return flags == "(?)" ? "" : flags;
   }
 
-  // After the backslash.
+  // Translates an escape sequence whose backslash has already been consumed.
   ToolResult<std::string> escape(bool in_class) {
     if (rest_.empty()) {
       return refuse("Unescaped trailing backslash");
@@ -157,7 +158,8 @@ class RegexTranslator {
     return in_class ? members : "[" + members + "]";
   }
 
-  // After the bracket. Java's classes nest, and && intersects them: both become groups.
+  // Translates a character class whose "[" has already been consumed. Java's nested classes and &&
+  // intersections both become groups.
   ToolResult<std::string> character_class() {
     const bool negated = skip("^");
     std::string conditions;
@@ -236,7 +238,7 @@ ToolResult<RegexSearch> compile_java_regex(std::string_view expression, bool who
                                       begin)) {
         return std::pair(match[0].first - begin, match[0].second - begin);
       }
-    } catch (const std::runtime_error&) {  // Java would keep trying for years
+    } catch (const std::runtime_error&) {  // Boost gave up backtracking. Java would run for years.
       std::_Exit(
           print_uncaught({"java.util.regex.PatternSyntaxException",
                           fmt::format("\"{}\" backtracks too much. Simplify it.", expression),

@@ -21,7 +21,8 @@ constexpr auto assignor_names = std::to_array<AssignorNames>({
 });
 
 using Subscribers = std::vector<Subscriber>;
-using Shares = std::vector<PartitionSet>;  // in the order of the subscribers
+// Each subscriber's partitions, in the order of the subscribers.
+using Shares = std::vector<PartitionSet>;
 
 std::vector<size_t> readers_of(const std::string& topic, const Subscribers& members) {
   std::vector<size_t> readers;
@@ -63,7 +64,7 @@ Shares assign_in_turn(const Subscribers& members, const PartitionCounts& counts)
   return shares;
 }
 
-// Of two members that claim a partition, the one with the later generation has it.
+// Maps each partition to its owner's index. If two members claim it, the later generation wins.
 std::map<TopicPartition, size_t> owners_among(const Subscribers& members) {
   std::map<TopicPartition, size_t> owners;
   for (size_t i = 0; i < members.size(); ++i) {
@@ -82,7 +83,8 @@ Shares assign_sticky(const Subscribers& members, const PartitionCounts& counts) 
     return std::ranges::min(readers_of(topic, members), {},
                             [&](size_t i) { return shares[i].size(); });
   };
-  std::vector<std::pair<TopicPartition, size_t>> placed;  // those without an owner come first
+  // Partitions with their members' indexes. Partitions without a previous owner come first.
+  std::vector<std::pair<TopicPartition, size_t>> placed;
   std::vector<std::pair<TopicPartition, size_t>> kept;
   for (const auto& [topic, count] : counts) {
     const bool is_read = !readers_of(topic, members).empty();
@@ -101,7 +103,7 @@ Shares assign_sticky(const Subscribers& members, const PartitionCounts& counts) 
     shares[member].insert(partition);
   }
   placed.insert(placed.end(), kept.rbegin(), kept.rend());
-  // The largest shares give first, so that no partition moves twice.
+  // Moves partitions away from the most loaded members first, so that no partition moves twice.
   for (size_t size = placed.size(); size > 1;) {
     bool moved = false;
     for (auto& [partition, member] : placed) {
@@ -117,7 +119,7 @@ Shares assign_sticky(const Subscribers& members, const PartitionCounts& counts) 
   return shares;
 }
 
-// A partition that changes hands goes to nobody until its owner has given it up (KIP-429).
+// A partition that moves to another member stays unassigned until its owner revokes it (KIP-429).
 void withhold_moving(const Subscribers& members, Shares& shares) {
   for (const auto& [partition, owner] : owners_among(members)) {
     for (size_t i = 0; i < shares.size(); ++i) {

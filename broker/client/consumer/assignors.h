@@ -1,7 +1,7 @@
 // The assignors of classic groups: how a group's leader divides the partitions. Pure.
 //
-// Range and round robin give what Java's give. The sticky ones keep Java's promises, that the
-// result is balanced and few partitions move, but may choose other partitions. None looks at racks.
+// Range and round robin give the same results as in Java. The sticky assignors also balance the
+// result and move few partitions, but may choose other partitions. No assignor considers racks.
 #pragma once
 
 #include <map>
@@ -17,7 +17,7 @@ namespace kafka {
 
 enum class Assignor : uint8_t { Range, RoundRobin, Sticky, CooperativeSticky };
 
-// By Java's class name, or by the name of its protocol.
+// Finds an assignor by its Java class name or its protocol name.
 [[nodiscard]] std::optional<Assignor> assignor_named(std::string_view name);
 [[nodiscard]] std::string_view protocol_name(Assignor assignor);
 
@@ -28,18 +28,18 @@ struct Subscriber {
   std::string member_id;
   std::optional<std::string> instance_id;
   std::set<std::string> topics;
-  PartitionSet owned;  // in `generation`
+  PartitionSet owned;  // The partitions that the member owned in `generation`.
   int32_t generation = -1;
 };
 
-// By member id, with an entry for every member.
+// Returns each member's partitions by member id. Every member has an entry.
 [[nodiscard]] std::map<std::string, PartitionSet> assign_partitions(Assignor assignor,
                                                                     std::vector<Subscriber> members,
                                                                     const PartitionCounts& counts);
 
 [[nodiscard]] PartitionSet without(PartitionSet partitions, const PartitionSet& removed);
 
-// For the messages, which list partitions by topic.
+// Groups partitions by topic, as the protocol's messages list them.
 template <class Entry>
 [[nodiscard]] std::vector<Entry> by_topic(const PartitionSet& partitions) {
   std::vector<Entry> entries;

@@ -95,7 +95,7 @@ class ClassicMembership final : public Membership {
     return is_synced_ ? next_heartbeat_ms_ : INT64_MAX;
   }
 
-  // A static member keeps its place until its session times out.
+  // A static member sends no LeaveGroup. It stays in the group until its session times out.
   ToolResult<> leave(const std::string& reason) override {
     const std::string member_id = std::exchange(member_id_, "");
     forget_generation();
@@ -112,14 +112,14 @@ class ClassicMembership final : public Membership {
   }
 
   bool refresh_identity() override {
-    next_heartbeat_ms_ = 0;  // its answer says what to do
+    next_heartbeat_ms_ = 0;  // The next heartbeat's response tells whether to join again.
     return false;
   }
 
   MemberIdentity identity() const override { return {member_id_, generation_}; }
 
  private:
-  // Succeeds for the errors that joining again mends.
+  // Handles an error code. It succeeds for the errors that joining the group again resolves.
   ToolResult<> handle(int16_t code) {
     const auto error = static_cast<ErrorCode>(code);
     if (error == ErrorCode::RebalanceInProgress) {
@@ -141,7 +141,7 @@ class ClassicMembership final : public Membership {
     must_join_ = true;
   }
 
-  // Another set of topics, or more partitions, need a new assignment.
+  // Sets must_join_ if the subscribed topics or their partition counts have changed.
   void look_at_metadata() {
     ConsumerState& state = group_.state();
     const std::scoped_lock lock(state.mutex);
@@ -163,7 +163,8 @@ class ClassicMembership final : public Membership {
       auto metadata = TRY(as_tool_result(subscription_for(assignor)));
       request.protocols.push_back({std::string(protocol_name(assignor)), std::move(metadata)});
     }
-    constexpr int64_t join_margin_ms = 5000;  // beyond the rebalance timeout, as in Java
+    // How much longer than the rebalance timeout the client waits for JoinGroup, as in Java.
+    constexpr int64_t join_margin_ms = 5000;
     const int64_t wait_ms = std::max<int64_t>(
         0, config_.poll_interval_max_ms + join_margin_ms - config_.network.request_timeout_ms);
     const auto response = TRY(group_.coordinator().ask<JoinGroupResponse>(
@@ -267,7 +268,7 @@ class ClassicMembership final : public Membership {
   PartitionSet assignment_;
   int32_t assigned_generation_ = -1;
 
-  // What the leader has divided.
+  // The topics and partition counts that this member used when it last assigned as the leader.
   std::set<std::string> group_topics_;
   PartitionCounts counts_;
   int64_t counted_ms_ = 0;

@@ -8,7 +8,8 @@ namespace kafka {
 
 namespace {
 
-constexpr std::chrono::milliseconds poll_wait{100};  // how soon a tool notices a signal
+// poll() waits this long at most, so that a tool notices a signal soon.
+constexpr std::chrono::milliseconds poll_wait{100};
 constexpr std::chrono::milliseconds first_positions_wait{1000};
 
 }  // namespace
@@ -32,7 +33,7 @@ Consumer::Consumer(ConsumerConfig config, ConsumerSubscription subscription,
 }
 
 Consumer::~Consumer() {
-  state_.metadata.stop();  // it adds fetchers
+  state_.metadata.stop();  // Stop the metadata thread first, because it adds fetchers.
   group_.stop();
   for (const auto& [id, fetcher] : fetchers_) {
     fetcher->stop();
@@ -67,7 +68,7 @@ ToolResult<std::span<const ConsumedRecord>> Consumer::poll(int64_t records_max) 
       static_cast<size_t>(std::min<int64_t>(records_max, state_.config.poll_records_max));
   Lock lock(state_.mutex);
   if (steady_clock_ms() - state_.last_poll_ms >= state_.config.poll_interval_max_ms) {
-    state_.notify_all();  // the member may join again
+    state_.notify_all();  // A member that left after a poll timeout may now join again.
   }
   std::span<const ConsumedRecord> records;
   do {
@@ -107,14 +108,14 @@ void Consumer::deliver_events(Lock& lock) {
     if (on_rebalance_) {
       state_.is_polling = false;
       state_.last_poll_ms = steady_clock_ms();
-      lock.unlock();  // the listener may wait for stdout
+      lock.unlock();  // The callback may block on stdout.
       on_rebalance_(event.kind == RebalanceEvent::Kind::Assigned, event.partitions);
       lock.lock();
     }
   }
 }
 
-// Finishes one partition's response, and then turns to the next partition.
+// Returns the rest of the current partition's response, or else records of the next partition.
 std::span<const ConsumedRecord> Consumer::take_records(size_t records_max) {
   auto& partitions = state_.partitions;
   auto next = partitions.begin();
@@ -141,7 +142,8 @@ std::span<const ConsumedRecord> Consumer::take_from(AssignedPartition& partition
     if (records.size() > records_max) {
       records = records.first(records_max);
       returned_->taken += records_max;
-      // Apache Kafka's tools poll more than they want and seek back, which forgets the epoch.
+      // Apache Kafka's tools poll more records than they need and seek back, which drops the leader
+      // epoch. This code imitates that.
       const bool seeks = std::cmp_less(records_max, state_.config.poll_records_max);
       partition.position = {records.back().offset + 1,
                             seeks ? no_epoch : records.back().leader_epoch};
@@ -173,7 +175,7 @@ ToolResult<> Consumer::commit_after(const ConsumedRecord& record) {
 
 void Consumer::close() {
   Lock lock(state_.mutex);
-  // A group gets an offset for each assigned partition, also for those that were not read.
+  // Wait for the first positions, so that the commit also covers partitions that were not read.
   state_.changed.wait_for(lock, first_positions_wait, [&] {
     return !state_.config.commits_automatically || state_.error ||
            std::ranges::all_of(state_.partitions, [](const auto& entry) {

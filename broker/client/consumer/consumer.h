@@ -2,8 +2,8 @@
 //
 //   Metadata --> GroupWorker (membership, offsets) --> one Fetcher for each broker --> poll()
 //
-// One thread calls its functions. Records count as processed, and may be committed, once that
-// thread calls poll() again or close().
+// Only one thread may call the consumer. Records count as processed, and may be committed, once
+// that thread calls poll() again or close().
 #pragma once
 
 #include <functional>
@@ -18,7 +18,8 @@ namespace kafka {
 
 class Consumer {
  public:
-  // Runs inside of poll() and close(). `assigned` is false for revoked and lost partitions.
+  // The rebalance callback runs inside poll() and close(). `assigned` is false for revoked and lost
+  // partitions.
   using OnRebalance = std::function<void(bool assigned, const PartitionSet& partitions)>;
 
   Consumer(ConsumerConfig config, ConsumerSubscription subscription, OnRebalance on_rebalance = {});
@@ -26,13 +27,14 @@ class Consumer {
   Consumer& operator=(const Consumer&) = delete;
   ~Consumer();
 
-  // Records of one partition, valid until the next call; none if none arrive within a moment.
-  // At most `records_max` and max.poll.records. An error is one that a retry does not mend.
+  // Returns records of one partition, valid until the next call, or none after a short wait. Their
+  // number is limited by `records_max` and max.poll.records. A returned error is not retriable.
   [[nodiscard]] ToolResult<std::span<const ConsumedRecord>> poll(int64_t records_max);
-  // The last poll()'s records from this one on were not processed. Only close() may follow.
+  // Marks `record` and the later records of the last poll() as unprocessed. Only close() may
+  // follow.
   void give_back(const ConsumedRecord& record);
 
-  // Commits the offset after this record, and waits for the answer.
+  // Commits the offset after this record, and waits for the response.
   [[nodiscard]] ToolResult<> commit_after(const ConsumedRecord& record);
   // Commits if enable.auto.commit is set, and leaves the group.
   void close();
@@ -49,9 +51,9 @@ class Consumer {
 
   ConsumerState state_;
   OnRebalance on_rebalance_;
-  std::map<int32_t, std::unique_ptr<Fetcher>> fetchers_;  // by broker id
+  std::map<int32_t, std::unique_ptr<Fetcher>> fetchers_;  // One fetcher for each broker id.
   GroupWorker group_;
-  std::shared_ptr<FetchedRecords> returned_;  // what the last poll() points into
+  std::shared_ptr<FetchedRecords> returned_;  // Owns the records that the last poll() returned.
 };
 
 }  // namespace kafka

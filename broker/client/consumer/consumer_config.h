@@ -1,4 +1,4 @@
-// What the properties of a consumer mean.
+// ConsumerConfig: a consumer's properties, parsed and checked.
 #pragma once
 
 #include <optional>
@@ -12,13 +12,13 @@
 
 namespace kafka {
 
-// auto.offset.reset
+// The parsed value of auto.offset.reset.
 struct ResetPolicy {
   enum class Kind : uint8_t { None, Earliest, Latest, ByDuration };
   Kind kind = Kind::Latest;
   int64_t duration_ms = 0;
 
-  // For ListOffsets.
+  // Returns the timestamp with which ListOffsets finds the reset position.
   [[nodiscard]] int64_t timestamp(int64_t wall_ms) const;
 };
 

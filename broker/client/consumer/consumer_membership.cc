@@ -1,5 +1,6 @@
-// The consumer group protocol (KIP-848). A heartbeat's answer names the member's target assignment.
-// The member gives up what the target lacks, takes the rest, and confirms that in a heartbeat.
+// The consumer group protocol (KIP-848). A heartbeat's response names the member's target
+// assignment. The member revokes the partitions that the target lacks, takes the new ones, and
+// confirms that in a heartbeat.
 #include <algorithm>
 
 #include "broker/client/common/text.h"
@@ -81,7 +82,7 @@ class ConsumerMembership final : public Membership {
   ToolResult<> heartbeat() {
     ConsumerGroupHeartbeatRequest request{config_.group_id, member_id_, epoch_,
                                           config_.instance_id};
-    if (std::exchange(has_news_, true)) {  // it stays set if the answer is lost
+    if (std::exchange(has_news_, true)) {  // has_news_ stays set if the response is lost.
       request.rack_id = config_.rack;
       request.rebalance_timeout_ms = config_.poll_interval_max_ms;
       request.subscribed_topic_names.emplace(topics_.begin(), topics_.end());
@@ -112,7 +113,7 @@ class ConsumerMembership final : public Membership {
     return {};
   }
 
-  // A topic whose name is not known yet stays in the target.
+  // Moves the assignment toward the target. A topic whose name is still unknown waits for metadata.
   void reconcile() {
     if (!target_) {
       return;
@@ -129,7 +130,8 @@ class ConsumerMembership final : public Membership {
         wanted.insert({names_.at(topic.topic_id), partition});
       }
     }
-    const std::optional<Owned> target = target_;  // the commit in revoke() may send a heartbeat
+    // Copy the target, because the commit in revoke() may send a heartbeat that changes it.
+    const std::optional<Owned> target = target_;
     if (!group_.revoke(without(group_.assigned(), wanted)) || target != target_) {
       return;
     }
@@ -147,8 +149,9 @@ class ConsumerMembership final : public Membership {
   std::string member_id_ = new_random_id();
   int32_t epoch_ = 0;
   int64_t next_heartbeat_ms_ = 0;
-  bool has_news_ = true;       // the next heartbeat has all fields
-  bool is_announced_ = false;  // the tool has heard of an assignment since the member joined
+  bool has_news_ = true;  // Whether the next heartbeat must carry all fields.
+  // Whether the tool has been told of an assignment since the member joined.
+  bool is_announced_ = false;
   int64_t seen_view_ms_ = 0;
   std::set<std::string> topics_;
   std::map<Uuid, std::string> names_;

@@ -9,7 +9,7 @@ namespace kafka {
 
 namespace {
 
-// Of one partition's response. The batches after that are fetched again.
+// Decompression of one partition's response stops at this size. Later batches are fetched again.
 constexpr size_t unpacked_bytes_enough = 16U << 20;
 
 FieldView field_view_of(const std::optional<BytesView>& bytes) {
@@ -27,7 +27,7 @@ class AbortedBatches {
     }
   }
 
-  // Call it for every batch, in order.
+  // Whether the batch is a marker or aborted. Call this for every batch, in order.
   bool hides(const BatchView& batch) {
     while (!upcoming_.empty() && upcoming_.begin()->first <= batch.last_offset()) {
       producers_.insert(upcoming_.begin()->second);
@@ -45,7 +45,7 @@ class AbortedBatches {
   std::set<int64_t> producers_;
 };
 
-// Returns the bytes that it copied out of the reader's buffer.
+// Copies a record's fields out of the reader's buffer into `storage`, and returns their size.
 size_t keep_fields(ConsumedRecord& record, std::deque<std::string>& storage) {
   size_t bytes = 0;
   const auto keep = [&](FieldView field) -> FieldView {
@@ -108,7 +108,8 @@ void read_records(const FetchResponse::PartitionData& data, bool checks_crcs, Re
     } else {
       read = aborted.hides(batch) ? 0 : read_batch(batch, reader, fetched);
     }
-    if (read && batch.next_offset() > fetched.next.offset) {  // compaction removed its last records
+    // Skip to the batch's end, because compaction may have removed its last records.
+    if (read && batch.next_offset() > fetched.next.offset) {
       fetched.next = {batch.next_offset(), batch.partition_leader_epoch()};
     }
     unpacked_bytes += read.value_or(0);

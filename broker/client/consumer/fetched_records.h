@@ -28,26 +28,27 @@ struct ConsumedRecord {
   FieldView key;
   FieldView value;
   std::vector<std::pair<std::string_view, FieldView>> headers;
-  std::optional<int16_t> delivery_count = {};  // only share groups count deliveries
+  std::optional<int16_t> delivery_count = {};  // Only share groups count deliveries.
   int32_t leader_epoch = no_epoch;
 };
 
-// Without topic and partition. It points to the same bytes as `view`.
+// Converts a record without copying its bytes. The caller fills in the topic and the partition.
 [[nodiscard]] ConsumedRecord consumed_record(const BatchView& batch, const RecordView& view);
 
 struct FetchedRecords {
   TopicPartition partition;
-  std::vector<ConsumedRecord> records;  // without markers and aborted records
+  std::vector<ConsumedRecord> records;  // Transaction markers and aborted records are left out.
   size_t taken = 0;
-  OffsetAndEpoch next;             // where the next fetch starts
-  std::optional<ToolError> error;  // why the batch after the records cannot be read
+  OffsetAndEpoch next;             // The position at which the next fetch starts.
+  std::optional<ToolError> error;  // Set if the batch after `records` cannot be read.
 
-  // What the records point to.
+  // These members own the bytes that `records` point to.
   std::shared_ptr<const Bytes> frame;
   std::deque<std::string> unpacked;
 };
 
-// Reads from `fetched.next` on. `data` lists aborted transactions only under read_committed.
+// Adds the records from offset `fetched.next` on to `fetched`. `data` lists aborted transactions
+// only under read_committed.
 void read_records(const FetchResponse::PartitionData& data, bool checks_crcs, RecordReader& reader,
                   FetchedRecords& fetched);
 

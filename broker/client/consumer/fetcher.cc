@@ -12,9 +12,10 @@ namespace kafka {
 namespace {
 
 constexpr int16_t last_fetch_version_with_names = 12;
-constexpr size_t buffered_responses_max = 2;  // one is being printed, the next one waits
+// The tool prints one response while the next one waits.
+constexpr size_t buffered_responses_max = 2;
 
-// The request's entry for a topic whose partitions come one after another.
+// Returns a topic's entry in a request, adding it if needed. Partitions must come grouped by topic.
 template <class Topic>
 Topic& entry_of(std::vector<Topic>& topics, std::string Topic::* name, const std::string& topic) {
   if (topics.empty() || topics.back().*name != topic) {
@@ -87,7 +88,9 @@ Fetcher::Plan Fetcher::make_plan() {
                                                   : plan.fetches;
     tasks[name] = {partition, partition->fetch_position, partition->reset_timestamp, leader.epoch};
   }
-  if (is_full) {  // a fetch without that partition could wait while it has more records
+  // Fetch nothing while one partition's buffer is full. A fetch for the others could wait at the
+  // broker while that partition has more records.
+  if (is_full) {
     plan.fetches.clear();
   }
   return plan;
@@ -116,7 +119,7 @@ ToolResult<> Fetcher::reset_positions(const Tasks& tasks) {
       } else if (found.offset >= 0) {
         partition->seek({found.offset, no_epoch});
       } else {
-        back_off(*partition);  // by_duration, and no record is that young yet
+        back_off(*partition);  // With by_duration, no record may be recent enough yet.
       }
     }
   }
@@ -155,13 +158,14 @@ ToolResult<> Fetcher::validate_positions(const Tasks& tasks) {
 ToolResult<> Fetcher::fetch(const Tasks& tasks, int64_t retry_ms) {
   const ConsumerConfig& config = state_.config;
   FetchRequest request;
-  request.max_wait_ms = static_cast<int32_t>(  // not past another partition's retry
+  // The broker must respond before another partition's retry is due.
+  request.max_wait_ms = static_cast<int32_t>(
       std::clamp<int64_t>(retry_ms - steady_clock_ms(), 0, config.fetch_wait_max_ms));
   request.min_bytes = config.fetch_bytes_min;
   request.max_bytes = config.fetch_bytes_max;
   request.isolation_level = config.reads_committed ? 1 : 0;
   request.rack_id = config.rack.value_or("");
-  // Another partition comes first each time: the broker fills fetch.max.bytes in this order.
+  // Rotate the partitions, because the broker fills fetch.max.bytes in the order of the request.
   auto next = std::next(tasks.begin(), static_cast<ptrdiff_t>(fetch_turn_++ % tasks.size()));
   for (size_t i = 0; i < tasks.size(); ++i, next = ++next == tasks.end() ? tasks.begin() : next) {
     const auto& [name, task] = *next;
@@ -242,7 +246,7 @@ void Fetcher::handle_error(const TopicPartition& name, AssignedPartition& partit
 void Fetcher::handle_lost_position(const TopicPartition& name, AssignedPartition& partition,
                                    OffsetAndEpoch log_end) {
   if (!partition.buffered.empty()) {
-    back_off(partition);  // the tool gets those records first
+    back_off(partition);  // The tool must consume the buffered records first.
     return;
   }
   const bool is_truncated = log_end.offset >= 0;
@@ -269,7 +273,7 @@ void Fetcher::handle_lost_position(const TopicPartition& name, AssignedPartition
 void Fetcher::back_off(AssignedPartition& partition) const {
   partition.retry_ms = add_sat(steady_clock_ms(), state_.config.network.retry_backoff.first_ms);
   if (std::exchange(partition.preferred_until_ms, 0) != 0) {
-    state_.notify_all();  // the leader's fetcher takes over
+    state_.notify_all();  // Wake the leader's fetcher, which replaces the preferred replica's.
   }
 }
 

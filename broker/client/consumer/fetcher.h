@@ -13,7 +13,7 @@ namespace kafka {
 
 class Fetcher {
  public:
-  // The caller holds the state's lock.
+  // The caller must hold state.mutex.
   Fetcher(ConsumerState& state, int32_t broker);
   Fetcher(const Fetcher&) = delete;
   Fetcher& operator=(const Fetcher&) = delete;
@@ -22,7 +22,7 @@ class Fetcher {
   void stop() { worker_.stop(); }
 
  private:
-  // A partition as it was when the request was made.
+  // A partition's state at the time when a request for it was built.
   struct Task {
     std::shared_ptr<AssignedPartition> partition;
     OffsetAndEpoch position;
@@ -45,7 +45,8 @@ class Fetcher {
   void take(const TopicPartition& name, const Tasks& tasks,
             const FetchResponse::PartitionData& data);
 
-  // The caller holds the lock.
+  // Returns the partition, or null if it was reassigned or its fetch position has changed since the
+  // request. The caller must hold the state's mutex.
   [[nodiscard]] AssignedPartition* if_unchanged(const TopicPartition& name, const Tasks& tasks);
   void handle_error(const TopicPartition& name, AssignedPartition& partition, int16_t code);
   void handle_lost_position(const TopicPartition& name, AssignedPartition& partition,

@@ -13,7 +13,8 @@ namespace {
 
 constexpr int16_t last_commit_version_with_names = 9;
 constexpr int16_t last_offset_fetch_version_with_one_group = 7;
-constexpr int64_t last_commit_ms_max = 5000;  // for retries, before partitions are given up
+// How long the last commit before a revocation or a close is retried.
+constexpr int64_t last_commit_ms_max = 5000;
 
 bool is_about_identity(const ToolError& error) {
   return error.code == ErrorCode::StaleMemberEpoch || error.code == ErrorCode::UnknownMemberId ||
@@ -113,7 +114,7 @@ bool GroupWorker::revoke(const PartitionSet& revoked) {
   lock.unlock();
   auto_commit(offsets, last_commit_ms_max);
   if (worker_.is_stopping()) {
-    return false;  // close() commits them
+    return false;  // close() commits the revoked offsets.
   }
   lock.lock();
   state_.revoked_offsets.clear();
@@ -218,7 +219,7 @@ void GroupWorker::serve_commits() {
       state_.changed.notify_all();
     }
     lock.unlock();
-    if (retries) {  // in the next step, so that heartbeats go on
+    if (retries) {  // Retry in the next step, so that heartbeats continue.
       worker_.pause(state_.config.network.retry_backoff.first_ms);
       worker_.wake();
     }

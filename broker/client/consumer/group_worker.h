@@ -16,19 +16,20 @@ class GroupWorker {
   GroupWorker& operator=(const GroupWorker&) = delete;
   ~GroupWorker() { stop(); }
 
-  // For the tool's thread.
+  // The tool's thread calls these functions.
   [[nodiscard]] ToolResult<> commit_and_wait(PartitionOffsets offsets);
-  void close();  // commits automatically for the last time, and leaves the group
+  void close();  // Makes the last automatic commit, and leaves the group.
   void stop() { worker_.stop(); }
 
-  // For the membership.
+  // The Membership calls these functions, on the worker's thread.
   [[nodiscard]] ConsumerState& state() { return state_; }
   [[nodiscard]] CoordinatorChannel& coordinator() { return coordinator_; }
   [[nodiscard]] PartitionSet assigned();
   void assign(const PartitionSet& added);
-  // False until poll() has given the partitions up and their offsets are committed: call it again.
+  // Starts revoking partitions. Call it again until it returns true, which means that poll() has
+  // removed them and their offsets are committed.
   [[nodiscard]] bool revoke(const PartitionSet& revoked);
-  // Others may own the partitions already, so nothing is committed.
+  // Drops all partitions without a commit, because other members may already own them.
   void lose_partitions();
 
  private:
@@ -44,12 +45,13 @@ class GroupWorker {
   ConsumerState& state_;
   Worker worker_;
   CoordinatorChannel coordinator_;
-  std::unique_ptr<Membership> membership_;  // null if the tool chose its partition itself
+  // Null if the tool reads one partition without joining the group.
+  std::unique_ptr<Membership> membership_;
   int64_t next_commit_ms_;
-  int64_t failures_ = 0;  // in a row
+  int64_t failures_ = 0;  // The number of consecutive failed steps.
   bool has_timed_out_ = false;
 
-  // The state's lock guards these.
+  // state_.mutex guards these two members.
   std::optional<PartitionOffsets> wanted_commit_;
   std::optional<ToolResult<>> commit_result_;
 };

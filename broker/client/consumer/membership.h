@@ -1,4 +1,4 @@
-// Membership: a consumer's side of one group protocol. The group's worker calls it.
+// Membership: a consumer's side of one group protocol. GroupWorker calls it.
 #pragma once
 
 #include <memory>
@@ -13,7 +13,7 @@ class GroupWorker;
 
 struct MemberIdentity {
   std::string member_id;
-  int32_t epoch = -1;  // the generation in a classic group
+  int32_t epoch = -1;  // The member epoch, or the generation in a classic group.
 };
 
 class Membership {
@@ -23,16 +23,17 @@ class Membership {
   // Joins, sends a heartbeat or changes the assignment, whichever is due. Returns when to call it
   // again.
   [[nodiscard]] virtual ToolResult<int64_t> step() = 0;
-  // After this, step() joins anew.
+  // Leaves the group. A later step() joins it again.
   [[nodiscard]] virtual ToolResult<> leave(const std::string& reason) = 0;
-  // The coordinator refused a commit because of the identity. True if another attempt may succeed.
+  // Called when the coordinator has refused a commit because of the member's id or epoch. Returns
+  // true if another attempt may succeed.
   [[nodiscard]] virtual bool refresh_identity() = 0;
   [[nodiscard]] virtual MemberIdentity identity() const = 0;
 };
 
-// JoinGroup, SyncGroup and Heartbeat: the group's leader assigns.
+// The classic protocol uses JoinGroup, SyncGroup and Heartbeat. The group's leader assigns.
 [[nodiscard]] std::unique_ptr<Membership> make_classic_membership(GroupWorker& group);
-// ConsumerGroupHeartbeat (KIP-848): the coordinator assigns.
+// The consumer protocol (KIP-848) uses ConsumerGroupHeartbeat. The coordinator assigns.
 [[nodiscard]] std::unique_ptr<Membership> make_consumer_membership(GroupWorker& group);
 
 }  // namespace kafka

@@ -14,14 +14,16 @@ namespace {
 constexpr int64_t batch_header_bytes = batch::header_bytes;
 
 int64_t varint_bytes(size_t value) {
-  return (static_cast<int64_t>(std::bit_width(value)) + 7) / 7;  // one more bit for the sign
+  // Zigzag encoding needs one more bit for the sign.
+  return (static_cast<int64_t>(std::bit_width(value)) + 7) / 7;
 }
 
 int64_t field_bytes(const std::optional<std::string>& field) {
   return field ? varint_bytes(field->size()) + std::ssize(*field) : 1;
 }
 
-// With length, attributes, and two bytes for each of its deltas.
+// Estimates a record's size in a batch: its payload, its length field, its attributes, and two
+// bytes each for the timestamp delta and the offset delta.
 int64_t bytes_in_batch(const ProducerRecord& record) {
   const int64_t body = record.payload_bytes() + 5;
   return varint_bytes(static_cast<size_t>(body)) + body;
@@ -50,7 +52,7 @@ Accumulator::Accumulator(const ProducerConfig& config, std::string topic, OnDeli
 void Accumulator::set_leaders(const std::vector<PartitionLeader>& leaders) {
   queues_.resize(std::max(queues_.size(), leaders.size()));
   if (!leaders.empty()) {
-    loads_.resize(leaders.size());  // fewer than before if the topic was created again
+    loads_.resize(leaders.size());  // The count may shrink if the topic was created again.
   }
   for (size_t i = 0; i < queues_.size(); ++i) {
     queues_[i].leader = i < leaders.size() ? leaders[i].id : -1;
@@ -131,7 +133,7 @@ int64_t Accumulator::due_ms(int32_t leader) const {
 std::vector<BatchPointer> Accumulator::drain(int32_t leader, int64_t now_ms) {
   std::vector<BatchPointer> drained;
   int64_t bytes = 0;
-  ++drain_turn_;  // so that a full request does not always leave out the same partitions
+  ++drain_turn_;  // Rotate the start, so that full requests do not always omit the same partitions.
   for (size_t i = 0; i < queues_.size() && !needs_identity(); ++i) {
     Queue& queue = queues_[(drain_turn_ + i) % queues_.size()];
     const BatchPointer batch = queue.leader == leader ? next_batch(queue) : nullptr;
@@ -161,7 +163,7 @@ void Accumulator::assign_sequence(Queue& queue, ProducerBatch& batch) {
     queue.has_gap = false;
     queue.is_acknowledged = false;
     if (queue.producer.epoch == INT16_MAX - 1 && !config_.transactional_id) {
-      identity_ = {};  // the next gap needs a new producer id
+      identity_ = {};  // The epochs are used up, so the next gap needs a new producer id.
     }
   }
   batch.producer = queue.producer;
@@ -169,14 +171,14 @@ void Accumulator::assign_sequence(Queue& queue, ProducerBatch& batch) {
   queue.next_sequence = sequence_after(queue.next_sequence, batch.records.size());
 }
 
-// --- answers -------------------------------------------------------------------------------------
+// --- responses -----------------------------------------------------------------------------------
 
 void Accumulator::complete(const BatchPointer& batch, const Outcome& outcome, int64_t now_ms) {
   Queue& queue = queue_of(*batch);
   batch->is_in_flight = false;
   --queue.in_flight;
   if (batch->is_done) {
-    return;  // it expired meanwhile
+    return;  // The batch expired while it was in flight.
   }
   const auto code = static_cast<ErrorCode>(outcome.error_code);
   const bool is_out_of_order =
@@ -189,7 +191,7 @@ void Accumulator::complete(const BatchPointer& batch, const Outcome& outcome, in
       return Delivery{batch->partition, base < 0 ? no_offset : base + static_cast<int64_t>(i), {}};
     });
   } else if (is_out_of_order && batch != queue.batches.front()) {
-    return;  // it follows the retry of an earlier batch
+    return;  // This batch is sent again after the earlier batch's retry.
   } else if (is_out_of_order && !config_.transactional_id &&
              (queue.has_gap || batch->failures++ < config_.retries)) {
     queue.has_gap = true;  // neither this batch nor a later one is in the log
@@ -220,7 +222,8 @@ void Accumulator::retry(const BatchPointer& batch, const Outcome& outcome, int64
       "org.apache.kafka.clients.producer.internals.Sender");
 }
 
-// The halves keep their sequences, so the batches after them stay in order.
+// Splits a batch that is too large. Its records keep their sequence numbers, so the later batches
+// stay in order.
 void Accumulator::split(const BatchPointer& batch) {
   const size_t kept = batch->records.size() / 2;
   const auto second = std::make_shared<ProducerBatch>(*batch);

@@ -27,10 +27,11 @@ struct ProducerRecord {
   std::optional<std::string> key;
   std::optional<std::string> value;
   std::vector<std::pair<std::string, std::optional<std::string>>> headers;
-  int64_t timestamp_ms = no_timestamp;  // send() sets the time if there is none
-  int64_t sent_ms = 0;                  // send() sets it, from steady_clock_ms()
+  // If this is no_timestamp, send() sets it to the current time.
+  int64_t timestamp_ms = no_timestamp;
+  int64_t sent_ms = 0;  // send() sets this to steady_clock_ms().
 
-  // Key, value and headers with their lengths, as they are in a batch.
+  // Returns the encoded size of the key, the value and the headers, including their length fields.
   [[nodiscard]] int64_t payload_bytes() const;
   friend bool operator==(const ProducerRecord&, const ProducerRecord&) = default;
 };
@@ -49,10 +50,10 @@ struct ProducerIdAndEpoch {
 
 struct ProducerBatch {
   int32_t partition = 0;
-  std::vector<ProducerRecord> records;  // unchanged once the batch is closed
+  std::vector<ProducerRecord> records;  // The records do not change once the batch is closed.
   int64_t bytes = 0;
   int64_t created_ms = 0;
-  int64_t retry_ms = 0;  // not before this time
+  int64_t retry_ms = 0;  // The batch is not sent again before this time.
   int64_t failures = 0;
   ProducerIdAndEpoch producer;
   int32_t base_sequence = -1;
@@ -74,18 +75,20 @@ class Accumulator {
   [[nodiscard]] int32_t leader_of(int32_t partition) const;
   [[nodiscard]] bool needs_identity() const;
   void set_identity(ProducerIdAndEpoch identity) { identity_ = identity; }
-  // While it is set, no batch waits for linger.ms.
+  // While the accumulator is flushing, no batch waits for linger.ms.
   void set_flushing(bool flushing) { is_flushing_ = flushing; }
 
   [[nodiscard]] int32_t choose_partition(const ProducerRecord& record);
-  // True if a batch was opened or closed: the partition's sender has to look again.
+  // Adds a record. Returns true if a batch was opened or closed, in which case the caller must wake
+  // the partition's sender.
   bool append(int32_t partition, ProducerRecord record, int64_t now_ms);
   [[nodiscard]] int64_t buffered_bytes() const { return buffered_bytes_; }
   [[nodiscard]] int64_t buffered_records() const { return buffered_records_; }
 
-  // When drain() will have something for this leader; INT64_MAX if only an event changes that.
+  // Returns when drain() will have a batch for this leader, or INT64_MAX if it has none to wait
+  // for.
   [[nodiscard]] int64_t due_ms(int32_t leader) const;
-  // The batches of one request, at most one for each partition.
+  // Returns the batches for one Produce request, at most one for each partition.
   [[nodiscard]] std::vector<BatchPointer> drain(int32_t leader, int64_t now_ms);
   void complete(const BatchPointer& batch, const Outcome& outcome, int64_t now_ms);
 
@@ -104,7 +107,8 @@ class Accumulator {
     ProducerIdAndEpoch producer;
     int32_t next_sequence = 0;
     bool has_gap = false;
-    bool is_acknowledged = false;  // in this epoch
+    // Whether the broker has acknowledged a batch in this producer epoch.
+    bool is_acknowledged = false;
   };
 
   [[nodiscard]] BatchPointer next_batch(const Queue& queue) const;

@@ -12,28 +12,30 @@
 
 namespace kafka {
 
-enum class KeyHash : uint8_t { None, Murmur2, Crc32, Fnv1a };  // the last two are librdkafka's
+// Only librdkafka uses Crc32 and Fnv1a.
+enum class KeyHash : uint8_t { None, Murmur2, Crc32, Fnv1a };
 
 struct PartitionerConfig {
   bool is_round_robin = false;
   KeyHash hash = KeyHash::Murmur2;
   bool hashes_null_keys = false;
   int64_t sticky_bytes = 0;
-  bool is_adaptive = true;              // short queues are chosen more often
-  int64_t availability_timeout_ms = 0;  // above 0: a partition that is this late is not chosen
+  bool is_adaptive = true;  // Whether partitions with short queues are chosen more often.
+  // If this is above 0, a partition whose late_ms exceeds it is not chosen.
+  int64_t availability_timeout_ms = 0;
 };
 
 struct PartitionLoad {
   bool has_leader = false;
   int64_t queued_batches = 0;
-  int64_t late_ms = 0;  // since its oldest batch was due
+  int64_t late_ms = 0;  // The time since the partition's oldest batch was due to be sent.
 };
 
 class Partitioner {
  public:
   Partitioner(PartitionerConfig config, uint32_t seed) : config_(config), random_(seed) {}
 
-  // `loads` is not empty, and has an entry for each partition.
+  // Returns the partition for a record. `loads` has an entry for each partition, and is not empty.
   [[nodiscard]] size_t choose(const std::optional<std::string>& key, int64_t record_bytes,
                               std::span<const PartitionLoad> loads);
 

@@ -14,8 +14,10 @@ namespace kafka {
 
 namespace {
 
-constexpr std::chrono::milliseconds signal_delay{100};  // how soon a wait notices a signal
-constexpr int64_t record_overhead_bytes_max = 82;       // a batch's header and a record's
+// A waiting producer checks for a stop signal at this interval.
+constexpr std::chrono::milliseconds signal_delay{100};
+// The largest combined size of a batch header and a record header.
+constexpr int64_t record_overhead_bytes_max = 82;
 
 // The versions before KIP-890, in which the producer adds partitions itself and keeps its epoch.
 constexpr int16_t add_partitions_version_max = 3;
@@ -35,7 +37,7 @@ Producer::Producer(ProducerConfig config, std::string topic, OnDelivery on_deliv
 }
 
 Producer::~Producer() {
-  state_.metadata.stop();  // it adds senders
+  state_.metadata.stop();  // Stop the metadata thread first, because it adds senders.
   expiry_.stop();
   for (const auto& [id, sender] : state_.senders) {
     sender->stop();
@@ -125,10 +127,12 @@ ToolResult<int32_t> Producer::admit(const ProducerRecord& record, Lock& lock) {
 
 ToolResult<> Producer::wait_for_topic(int64_t deadline_ms, Lock& lock) {
   const std::string& topic = state_.accumulator.topic();
-  if (!std::exchange(watches_topic_, true)) {  // a producer without records creates no topic
+  // Request metadata only at the first record, so that an unused producer creates no topic.
+  if (!std::exchange(watches_topic_, true)) {
     state_.metadata.start(topic, true, [this](const auto& view) { update_leaders(view); });
   }
-  const int64_t stop_ms = steady_clock_ms() + impatience_ms;  // lines read before a signal count
+  // After a stop signal, wait until this time, so that lines that were already read are still sent.
+  const int64_t stop_ms = steady_clock_ms() + impatience_ms;
   while (!state_.accumulator.knows_partitions()) {
     if (state_.metadata_error) {
       return std::unexpected(*state_.metadata_error);
@@ -242,7 +246,8 @@ ToolResult<> Producer::commit_transaction() {
 }
 
 ToolResult<> Producer::ask_until_done(const std::function<ToolResult<>()>& attempt) {
-  constexpr int64_t markers_ms = 20;  // the transaction before is about to end
+  // The pause while the coordinator writes the previous transaction's markers.
+  constexpr int64_t markers_ms = 20;
   const int64_t deadline_ms = add_sat(steady_clock_ms(), state_.config.block_ms_max);
   for (;;) {
     auto done = attempt();

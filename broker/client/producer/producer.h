@@ -2,8 +2,9 @@
 //
 //   the tool --send()--> Accumulator --> one Sender for each leader --> on_delivery
 //
-// One thread calls its functions. `on_delivery` runs once for each record, in any thread, but never
-// in two at a time. Its last call for the records sent so far has returned when flush() does.
+// Only one thread may call the producer. `on_delivery` runs once for each record, on any thread,
+// but never concurrently. When flush() returns, the callbacks for all earlier records have
+// returned.
 #pragma once
 
 #include <memory>
@@ -22,15 +23,16 @@ class Producer {
   Producer& operator=(const Producer&) = delete;
   ~Producer();
 
-  // Waits up to max.block.ms for the topic's metadata and for room in buffer.memory. A stop signal
-  // ends the wait for metadata. False if the record was given up at once.
+  // Queues a record. It waits up to max.block.ms for the topic's metadata and for room in
+  // buffer.memory. A stop signal ends the wait for metadata. Returns false if the record failed at
+  // once.
   bool send(ProducerRecord record);
   // Waits until every record is delivered or given up.
   void flush();
 
-  // With a transactional.id: once, before the first send(). A transaction begins with a send().
+  // With a transactional.id, call this once before the first send(). A send() begins a transaction.
   [[nodiscard]] ToolResult<> init_transactions();
-  // Aborts and fails if a record was given up.
+  // Commits the transaction. If a record has failed, it aborts instead and returns that error.
   [[nodiscard]] ToolResult<> commit_transaction();
 
  private:
@@ -46,14 +48,14 @@ class Producer {
 
   ProducerState state_;
   Worker expiry_;
-  CoordinatorChannel coordinator_;  // used by the tool's thread
+  CoordinatorChannel coordinator_;  // Only the tool's thread uses this channel.
   ProducerIdAndEpoch identity_;
   std::set<int32_t> in_transaction_;
   bool watches_topic_ = false;
   bool warned_of_wait_ = false;
 };
 
-// For the tools that have no transactions.
+// Fails if transactional.id is set. Tools that do not support transactions call this.
 [[nodiscard]] ToolResult<> refuse_transactions(const ProducerConfig& config);
 
 }  // namespace kafka

@@ -10,7 +10,8 @@ namespace kafka {
 
 namespace {
 
-constexpr int64_t idempotent_in_flight_max = 5;  // a broker remembers that many batches
+// A broker remembers this many batches of a producer.
+constexpr int64_t idempotent_in_flight_max = 5;
 
 ToolResult<PartitionerConfig> partitioner_of(const ClientConfig& config) {
   PartitionerConfig made;

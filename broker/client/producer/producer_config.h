@@ -1,4 +1,4 @@
-// What the properties of a producer mean.
+// ProducerConfig: a producer's properties, parsed and checked.
 #pragma once
 
 #include <optional>

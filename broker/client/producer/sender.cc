@@ -88,7 +88,7 @@ ToolResult<> Sender::prepare_link() {
   return {};
 }
 
-// No batch has left, so no retry is used up.
+// Handles a failure to prepare the link. No batch was sent, so this does not count as a retry.
 void Sender::back_off(const ToolError& error) {
   if (!is_retriable(error)) {
     const std::scoped_lock lock(state_.mutex);

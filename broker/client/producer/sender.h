@@ -17,7 +17,7 @@ namespace kafka {
 
 class Sender;
 
-// What the threads of a producer share. `mutex` guards the members after it.
+// ProducerState: the state that a producer's threads share. `mutex` guards the members after it.
 struct ProducerState {
   ProducerState(ProducerConfig given, std::string topic, OnDelivery on_delivery);
   void wake_senders() const;
@@ -29,7 +29,7 @@ struct ProducerState {
   Accumulator accumulator;
   std::map<int32_t, HostPort> brokers;
   std::optional<ToolError> metadata_error;
-  std::map<int32_t, std::unique_ptr<Sender>> senders;  // by broker id
+  std::map<int32_t, std::unique_ptr<Sender>> senders;  // One sender for each leader's broker id.
 };
 
 class Sender {

@@ -14,7 +14,7 @@ template <class Value>
 using OrComplaint = std::expected<Value, std::string>;
 using AclOperations = std::set<AclOperation>;
 
-// "DescribeConfigs", "describe_configs"
+// Parses an enum's name in any case, with or without underscores, such as "DescribeConfigs".
 template <class Enum>
 Enum acl_word(std::string_view word, Enum last) {
   for (auto number = static_cast<int8_t>(last); number > 0; --number) {
@@ -46,7 +46,7 @@ AclOperations operations_for(ResourceType type) {
   }
 }
 
-// What --producer and --consumer stand for.
+// Returns the operations that the options --producer and --consumer stand for.
 AclOperations operations_of_roles(const Options& options, ResourceType type) {
   using enum AclOperation;
   AclOperations operations;
@@ -223,7 +223,7 @@ OrComplaint<AclCommand> read_acl_command(const Options& options) {
     const AclOperations operations = TRY(has_role ? operations_of_roles(options, resource.type)
                                                   : named_operations(options, resource.type));
     if (operations.empty()) {
-      continue;  // the role needs nothing on it
+      continue;  // --producer and --consumer need no operation on this resource.
     }
     std::set<AclEntry>& entries = command.acls[resource];
     add_entries(options, AclPermission::Allow, operations, entries);

@@ -1,4 +1,4 @@
-// The command line of kafka-acls.sh: which ACLs of which resources it means.
+// Parses the command line of kafka-acls.sh into the resources and ACLs that it selects.
 #pragma once
 
 #include <expected>
@@ -15,7 +15,7 @@ namespace kafka {
 
 struct ResourcePattern {
   ResourceType type;
-  std::optional<std::string> name;  // nothing: any
+  std::optional<std::string> name;  // Without a name, the pattern matches any resource.
   PatternType pattern;
 
   auto operator<=>(const ResourcePattern&) const = default;
@@ -33,13 +33,13 @@ struct AclEntry {
 using AclsByPattern = std::map<ResourcePattern, std::set<AclEntry>>;
 
 struct AclCommand {
-  AclsByPattern acls;  // a pattern without entries stands for all of its ACLs
+  AclsByPattern acls;  // A pattern without entries stands for all of its ACLs.
   std::vector<std::string> listed_principals;
 };
 
 OptionParser acl_option_parser();
 
-// The error is the complaint in front of the table of options.
+// An error is the message that the tool prints above its table of options.
 std::expected<AclCommand, std::string> read_acl_command(const Options& options);
 
 }  // namespace kafka

@@ -35,7 +35,7 @@ std::string entry_lines(const std::set<AclEntry>& entries) {
   return lines;
 }
 
-// Without an entry: all ACLs of the pattern.
+// Builds a filter for one ACL, or for all ACLs of the pattern if `entry` is null.
 template <class Filter>
 Filter acl_filter(const ResourcePattern& pattern, const AclEntry* entry = nullptr) {
   Filter filter;

@@ -14,7 +14,7 @@
 namespace kafka {
 namespace {
 
-// Returns only if the script cannot be started.
+// Replaces this process with a script from bin/. It returns only if the script cannot be started.
 int exec_script(std::string_view script, Words arguments) {
   std::error_code error;
   const auto libs = std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
@@ -41,7 +41,7 @@ int run_class(const Words& words) {
   for (; at < words.size() && words[at].starts_with('-'); ++at) {
     if (words[at] == "-daemon") {
       arguments.push_back(words[at]);
-    } else if (words[at] == "-name") {  // This and the other options concern only the JVM.
+    } else if (words[at] == "-name") {  // Skip the name, which only a JVM would use.
       ++at;
     }
   }

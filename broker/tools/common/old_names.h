@@ -91,7 +91,8 @@ inline constexpr auto removed_options = [] {
   });
 }();
 
-// `name` is without dashes. Returns nullptr if the tool still has the option, or never had it.
+// Looks up an option by its name without dashes. Returns nullptr if the tool still has the option,
+// or never had it.
 constexpr const RemovedOption* find_removed_option(std::string_view tool, std::string_view name) {
   const auto* found = std::ranges::find_if(removed_options, [&](const RemovedOption& row) {
     return row.tool == tool && row.name == name;
@@ -104,7 +105,7 @@ struct MovedClass {
   std::string_view name;
 };
 
-// The values of --formatter and --line-reader.
+// The renamed classes that can be values of --formatter and --line-reader.
 inline constexpr auto moved_classes = std::to_array<MovedClass>({
     {"kafka.tools.DefaultMessageFormatter",
      "org.apache.kafka.tools.consumer.DefaultMessageFormatter"},
@@ -132,11 +133,11 @@ constexpr const MovedClass* find_moved_class(std::string_view old_name) {
 }
 
 struct MainClass {
-  std::string_view name;  // without its package, which has changed between releases
+  std::string_view name;  // The class name without its package, which has changed between releases.
   std::string_view script;
 };
 
-// What kafka-run-class.sh can start.
+// The classes that kafka-run-class.sh can start, each with its script.
 inline constexpr auto main_classes = std::to_array<MainClass>({
     {"AclCommand", "kafka-acls"},
     {"BrokerApiVersionsCommand", "kafka-broker-api-versions"},

@@ -12,7 +12,7 @@
 namespace kafka {
 namespace {
 
-// The words of one option: --NAME VALUE, --NAME=VALUE or --NAME.
+// Returns the position after one option, which is --NAME VALUE, --NAME=VALUE or --NAME.
 Words::iterator end_of_option(Words::iterator option, Words::iterator end) {
   const bool has_value_word =
       !option->contains('=') && option + 1 != end && !option[1].starts_with("--");
@@ -59,7 +59,7 @@ bool replace_removed_options(std::string_view tool, Words& words) {
       print_error("Warning: --{} is gone from Kafka 4; use --{}.\n", old->name, old->instead);
       word->replace(0, word->find('='), "--" + std::string(old->instead));
       ++word;
-    } else {  // If a command has both names of an option, the new name counts.
+    } else {  // The option is ignored, or the command also has its new name, which wins.
       print_error("Warning: --{} is gone from Kafka 4; leave it out.\n", old->name);
       word =
           words.erase(word, old->fate == IgnoredFlag ? word + 1 : end_of_option(word, words.end()));

@@ -12,7 +12,7 @@ namespace kafka {
 std::string_view option_name_in(std::string_view word);
 bool has_option_word(const Words& words, std::string_view name);
 
-// Lists the removed options that the tool still takes, on stderr. It ends the tool's --help.
+// Prints the removed options that the tool still accepts to stderr, at the end of its --help.
 void print_removed_options(std::string_view tool);
 
 }  // namespace kafka

@@ -19,7 +19,7 @@ bool is_one_user(const std::vector<ConfigEntity>& entities) {
   return entities.size() == 1 && entities[0].type == "users" && entities[0].name != "";
 }
 
-// An error does not quote the text, which has the password.
+// Parses a credential such as "iterations=8192,password=secret". An error never quotes the text.
 ToolResult<Upsertion> upsertion_of(const std::string& user, const std::string& mechanism,
                                    std::string_view text) {
   constexpr std::string_view iterations_key = "iterations=";

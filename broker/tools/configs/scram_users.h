@@ -2,7 +2,7 @@
 //
 //   --add-config 'SCRAM-SHA-256=[iterations=8192,password=secret]'    --delete-config SCRAM-SHA-256
 //
-// The tool salts the password, so the broker never gets it.
+// The tool salts the password, so the broker never receives it.
 #pragma once
 
 #include <vector>
@@ -13,10 +13,11 @@
 
 namespace kafka {
 
-// Prints nothing for entities that are not users alone.
+// Prints the SCRAM credentials of users. It prints nothing unless `entities` is a single user
+// entity.
 ToolResult<> describe_scram_users(AdminClient& client, const std::vector<ConfigEntity>& entities);
 
-// Whether a name in it is a SCRAM mechanism.
+// Whether the changes add or remove a credential, which has a SCRAM mechanism as its name.
 [[nodiscard]] bool changes_scram(const QuotaChanges& changes);
 
 ToolResult<> alter_scram_user(AdminClient& client, const std::vector<ConfigEntity>& entities,

@@ -21,7 +21,7 @@ std::unexpected<ToolError> undecodable(std::string message) {
   return tool_failure("org.apache.kafka.common.errors.SerializationException", std::move(message));
 }
 
-// Big-endian, of an exact size.
+// Reads a big-endian number. The input must have exactly the size of `Bits`.
 template <class Bits>
 ToolResult<Bits> bits_in(std::string_view bytes, std::string_view name) {
   if (bytes.size() != sizeof(Bits)) {
@@ -40,7 +40,7 @@ Text integer_text(std::string_view bytes, std::string_view name) {
   return std::to_string(value);
 }
 
-// As Double.toString: 0.001, 1234567.0, 1.0E7.
+// Formats a float or a double like Java's Double.toString: 0.001, 1234567.0, 1.0E7.
 template <class Real, class Bits>
 Text real_text(std::string_view bytes, std::string_view name) {
   const Bits bits = TRY(bits_in<Bits>(bytes, name));
@@ -95,7 +95,7 @@ Text uuid_text(const std::string& text) {
 using PlainDeserializer = Text (*)(std::string_view bytes, std::string_view name);
 constexpr auto plain_deserializers = std::to_array<std::pair<std::string_view, PlainDeserializer>>({
     {"", unchanged_text},
-    {"ByteArrayDeserializer", unchanged_text},  // Java prints the array's address
+    {"ByteArrayDeserializer", unchanged_text},  // Java would print the array's address.
     {"ByteBufferDeserializer", unchanged_text},
     {"BytesDeserializer", escaped_text},
     {"BooleanDeserializer", boolean_text},

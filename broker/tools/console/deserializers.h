@@ -1,4 +1,4 @@
-// Bytes as text, by the class name of one of Kafka's deserializers. Pure.
+// Converts bytes to text as the named Kafka deserializer class would. Pure.
 #pragma once
 
 #include <functional>
@@ -11,7 +11,7 @@ namespace kafka {
 
 using Deserializer = std::function<ToolResult<std::string>(std::string_view bytes)>;
 
-// Without a name, the bytes stay as they are. `encoding` is that of strings and UUIDs.
+// With an empty class name, the bytes stay unchanged. `encoding` applies to strings and UUIDs.
 [[nodiscard]] ToolResult<Deserializer> make_deserializer(std::string_view class_name,
                                                          const std::string& encoding);
 

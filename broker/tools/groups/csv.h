@@ -7,7 +7,8 @@
 
 namespace kafka {
 
-// Apache Kafka's --export puts every name of more than 24 characters in quotes.
+// Splits a line into cells, and removes quotes. Apache Kafka's --export quotes every name of more
+// than 24 characters.
 inline std::vector<std::string> csv_cells(std::string_view line, char separator = ',') {
   std::vector<std::string> cells(1);
   bool is_quoted = false;
@@ -25,8 +26,8 @@ inline std::vector<std::string> csv_cells(std::string_view line, char separator 
   return cells;
 }
 
-// The cells of a row that has at least three. A spreadsheet may save semicolons or tabs between
-// them, and empty cells after them. An empty row has none.
+// Splits a row that should have at least three cells. A spreadsheet may separate them with
+// semicolons or tabs, and may add empty cells at the end. An empty row yields no cells.
 inline std::vector<std::string> spreadsheet_cells(std::string_view line) {
   std::vector<std::string> cells;
   for (const char separator : {',', ';', '\t'}) {
@@ -41,7 +42,7 @@ inline std::vector<std::string> spreadsheet_cells(std::string_view line) {
   return cells;
 }
 
-// In quotes only if it could not be read back without them.
+// Formats one cell, with quotes only if the text contains a comma or a quote.
 inline std::string csv_cell(const std::string& text) {
   if (text.find_first_of(",\"") == std::string::npos) {
     return text;

@@ -18,16 +18,16 @@ constexpr size_t brokers_probed_max = 8;
 struct AdvertisedListener {
   std::string name;
   std::string protocol;
-  std::vector<std::string> addresses;  // one for each broker
+  std::vector<std::string> addresses;  // One address for each broker.
 };
 
-// The text at a JSON pointer; empty if the znode has none there.
+// Returns the string at a JSON pointer, or an empty string if the znode has none there.
 std::string text_in(const nlohmann::json& znode, const std::string& pointer) {
   const nlohmann::json::json_pointer at(pointer);
   return znode.contains(at) && znode.at(at).is_string() ? znode.at(at).get<std::string>() : "";
 }
 
-// null if the znode does not exist: a broker may leave between the listing and the reading.
+// Returns JSON null for a missing znode, because a broker may leave after it was listed.
 Result<nlohmann::json> read_json_znode(zookeeper::Client& client, const std::string& path) {
   const auto znode = client.get_data(path);
   if (!znode && !zookeeper::is_no_node(znode.error())) {
@@ -46,7 +46,7 @@ void add_endpoints(const nlohmann::json& broker, std::vector<AdvertisedListener>
     const std::string name = endpoint.substr(0, scheme_end);
     auto listener = std::ranges::find(listeners, name, &AdvertisedListener::name);
     if (listener == listeners.end()) {
-      const std::string protocol = name.contains('~')  // JSON pointers reserve it
+      const std::string protocol = name.contains('~')  // A JSON pointer uses ~ for escapes.
                                        ? ""
                                        : text_in(broker, "/listener_security_protocol_map/" + name);
       listener = listeners.insert(listener, {name, protocol.empty() ? name : protocol, {}});
@@ -76,7 +76,8 @@ Result<std::vector<AdvertisedListener>> advertised_listeners(zookeeper::Client& 
   return listeners;
 }
 
-// Only the security properties count, so that warnings about the others appear once: in the tool.
+// Creates a client with only the security properties, so that warnings about the others appear only
+// once, when the tool itself runs.
 Result<AdminClient> probing_client(const std::string& servers, ClientProperties properties) {
   std::erase_if(properties, [](const auto& property) {
     const std::string& name = property.first;
@@ -93,7 +94,8 @@ Result<AdminClient> probing_client(const std::string& servers, ClientProperties 
   return std::move(*client);
 }
 
-// An advertised localhost:9092 may lead to a broker of another cluster. No tool must change that one.
+// Checks that the address reaches this cluster. An advertised localhost:9092 may lead to a broker
+// of another cluster, which no tool may change.
 Result<> probe_broker(const std::string& address, const ClientProperties& properties,
                       const std::string& cluster_id) {
   auto client = TRY(probing_client(address, properties));

@@ -9,14 +9,16 @@
 
 namespace kafka {
 
-inline constexpr int32_t lookup_timeout_ms = 5000;  // for each connection and each answer
+// The limit for each connection attempt and each response.
+inline constexpr int32_t lookup_timeout_ms = 5000;
 
-// A value for --bootstrap-server: the endpoints under /brokers/ids of one listener. That listener
-// has the security.protocol of `properties`, and the most brokers of this cluster that answer.
+// Returns a value for --bootstrap-server: one listener's endpoints under /brokers/ids. Among the
+// listeners with the security.protocol of `properties`, it picks the one with the most reachable
+// brokers of this cluster.
 [[nodiscard]] Result<std::string> find_brokers(zookeeper::Client& client,
                                                const ClientProperties& properties);
 
-// One try. The number of live brokers, as `servers` report it.
+// Returns the number of unfenced brokers that `servers` report. It does not retry.
 [[nodiscard]] Result<size_t> count_brokers(const std::string& servers,
                                            const ClientProperties& properties);
 

@@ -24,7 +24,7 @@ constexpr std::string_view cub_usage =
     "Waits at most TIMEOUT seconds for a ZooKeeper session, or for COUNT brokers.\n";
 
 struct CubArguments {
-  std::map<char, std::string> options;  // by short name
+  std::map<char, std::string> options;  // The key is the option's short name, such as 'b'.
   Words positional;
 };
 
@@ -71,7 +71,8 @@ Result<int64_t> cub_number(std::string_view name, const std::string& text) {
   return *number;
 }
 
-// Returns the exit status. Waiting does not mend a wrong configuration.
+// Repeats `check` until it succeeds or the time is up, and returns the exit status. A configuration
+// error ends the wait at once.
 int wait_until_ready(int64_t seconds, const std::function<Result<>()>& check) {
   Patience patience(seconds * 1000, {100, 500});
   for (;;) {
@@ -92,7 +93,8 @@ Result<zookeeper::Client> open_session(const std::string& connect) {
 }
 
 Result<int> cub_zk_ready(const CubArguments& arguments) {
-  const Words& words = arguments.positional;  // before Confluent 3.1, RETRIES and WAIT followed
+  // Before Confluent 3.1, two more arguments followed: RETRIES and WAIT. They are ignored.
+  const Words& words = arguments.positional;
   if (!arguments.options.empty() || (words.size() != 2 && words.size() != 4)) {
     return cub_misuse("zk-ready takes CONNECT and TIMEOUT");
   }
@@ -138,7 +140,8 @@ Result<int> cub_kafka_ready(const CubArguments& arguments) {
           : !options.contains('b') && !properties->contains("bootstrap.servers")) {
     return cub_misuse("kafka-ready takes either -b or -z");
   }
-  if (options.contains('z') && options.contains('s')) {  // -s only chooses among the endpoints
+  // The option -s only selects among the endpoints that ZooKeeper lists.
+  if (options.contains('z') && options.contains('s')) {
     (*properties)["security.protocol"] = options.at('s');
   }
   return wait_until_ready(seconds, [&] { return has_brokers(options, expected, *properties); });

@@ -77,7 +77,7 @@ Words with_zookeeper_option(Words words) {
   return words;
 }
 
-// --bootstrap-server takes the place of --zookeeper, unless the command has both.
+// Replaces --zookeeper with --bootstrap-server. If the command has both, it only drops --zookeeper.
 Words with_bootstrap_server(Words words, const std::string& servers) {
   const auto place = std::ranges::find_if(
       words, [](const std::string& word) { return is_option_word(word, "zookeeper"); });
@@ -95,7 +95,8 @@ bool alters_topic_settings(std::string_view tool, const Words& words) {
          (has_option_word(words, "config") || has_option_word(words, "delete-config"));
 }
 
-// Kafka 4 changes a topic's settings with kafka-configs.sh only, one topic at a time.
+// Splits `kafka-topics --alter --config` into several commands. Kafka 4 changes a topic's settings
+// only with kafka-configs.sh, one topic at a time.
 std::vector<ModernCommand> split_alter(Words words, const Words& topics) {
   Words added = take_option(words, "config");
   const Words deleted = take_option(words, "delete-config");
@@ -128,7 +129,7 @@ std::vector<ModernCommand> split_alter(Words words, const Words& topics) {
   return commands;
 }
 
-// `topics` are those whose settings the command alters.
+// Returns the equivalent Kafka 4 commands. `topics` are those whose settings the command alters.
 std::vector<ModernCommand> modern_commands(std::string_view tool, const Words& old_words,
                                            const std::string& servers, const Words& topics) {
   Words words = with_bootstrap_server(old_words, servers);
@@ -178,7 +179,8 @@ Result<ClientProperties> connection_properties(const Words& words) {
   return properties;
 }
 
-// --topic is a pattern. If nothing matches it stays as it is, so that the broker names it.
+// Expands the pattern in --topic. If no topic matches, the pattern itself is returned, so that the
+// broker reports it as unknown.
 Result<Words> topics_to_alter(zookeeper::Client& client, const Words& words) {
   const std::string pattern = values_of_option(words, "topic").front();
   const auto filter = TopicFilter::parse(pattern);
@@ -193,7 +195,7 @@ Result<Words> topics_to_alter(zookeeper::Client& client, const Words& words) {
 
 Result<std::vector<ModernCommand>> translate_command(std::string_view tool, const Words& words) {
   if (has_option_word(words, "bootstrap-server")) {
-    if (tool == "kafka-reassign-partitions") {  // Kafka 1.1 to 2.4 needed both
+    if (tool == "kafka-reassign-partitions") {  // Kafka 1.1 to 2.4 needed both options.
       return modern_commands(tool, words, "", {});
     }
     return fail(ErrorCode::InvalidRequest,
@@ -219,7 +221,8 @@ Result<std::vector<ModernCommand>> translate_command(std::string_view tool, cons
   return modern_commands(tool, words, *servers, topics);
 }
 
-// Prints the translation, or why there is none. `suffix` ends the names of the scripts.
+// Translates the command, and prints the result or the reason for failure. `suffix`, such as ".sh",
+// is appended to the scripts' names.
 Result<std::vector<ModernCommand>> translate_and_explain(std::string_view tool, const Words& words,
                                                          std::string_view suffix) {
   auto commands = translate_command(tool, words);

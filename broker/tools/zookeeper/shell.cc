@@ -67,7 +67,7 @@ std::string stat_lines(const zookeeper::Stat& stat) {
       stat.data_length, stat.num_children);
 }
 
-// ls -R: all children of a znode, and then what is below each of them.
+// Returns the output of `ls -R`: all children of a znode, and then the subtree of each child.
 Result<std::string> subtree_lines(zookeeper::Client& client, const std::string& root) {
   std::string lines = root + "\n";
   for (Words pending = {root}; !pending.empty();) {
@@ -77,7 +77,8 @@ Result<std::string> subtree_lines(zookeeper::Client& client, const std::string& 
     if (!children && (parent == root || !zookeeper::is_no_node(children.error()))) {
       return std::unexpected(children.error());
     }
-    Words paths = children.value_or(Words{});  // it was deleted meanwhile
+    // A znode that was deleted meanwhile has no children.
+    Words paths = children.value_or(Words{});
     std::ranges::sort(paths);
     for (std::string& path : paths) {
       path.insert(0, parent == "/" ? parent : parent + "/");
@@ -161,7 +162,7 @@ int explain_shell_command(const std::string& name) {
   }
   print_error("\tquit\n{}\n",
               name == "help" ? std::string(metadata_log_advice) : "Command not found: " + name);
-  return command_not_found;  // ZooKeeper's shell has no help command either
+  return command_not_found;  // ZooKeeper's shell also returns this status for "help".
 }
 
 class ZooKeeperShell {
@@ -169,7 +170,7 @@ class ZooKeeperShell {
   ZooKeeperShell(zookeeper::ConnectString address, zookeeper::Client client)
       : address_(std::move(address)), client_(std::move(client)) {}
 
-  // Returns the exit status.
+  // Runs one shell command, and returns its exit status.
   int run(const Words& words) {
     std::fflush(stdout);
     const auto* command = std::ranges::find(shell_commands, words.front(), &ShellCommand::name);
@@ -199,7 +200,8 @@ class ZooKeeperShell {
   }
 
  private:
-  // The session expires while a user thinks, and the server may restart.
+  // Runs a request, and reconnects once if needed. An idle session expires, and the server may
+  // restart.
   Result<std::string> ask(const ShellRequest& request) {
     auto output = shell_output(client_, request);
     if (output || output.error().code != ErrorCode::NetworkException) {
@@ -214,7 +216,7 @@ class ZooKeeperShell {
   zookeeper::Client client_;
 };
 
-// The words of the next line that has any; none at the end of the input.
+// Reads the words of the next nonempty line. At the end of the input, the result is empty.
 Words read_shell_line() {
   Words words;
   for (std::string line; words.empty() && std::getline(std::cin, line);) {
