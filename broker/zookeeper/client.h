@@ -1,10 +1,10 @@
 // Client: one blocking session with a ZooKeeper, for the tools and for a broker that joins.
 //
-// It sets no watches and sends no pings, so the server ends a session that is idle for long: connect
-// again for later work. Errors:
+// It sets no watches and sends no pings, so the server ends a session that is idle for long.
+// Connect again for later work. Its errors are:
 //   UNKNOWN_TOPIC_OR_PARTITION  NoNode; see is_no_node()
-//   INVALID_REQUEST             another error of ZooKeeper's, by its name
-//   NETWORK_EXCEPTION           no connection, no answer in time, or an answer in another protocol
+//   INVALID_REQUEST             another ZooKeeper error, whose name is in the message
+//   NETWORK_EXCEPTION           no connection, a timeout, or a response in another protocol
 #pragma once
 
 #include <cstdint>
@@ -19,10 +19,10 @@
 
 namespace kafka::zookeeper {
 
-// host[:port],host[:port][/chroot]
+// A parsed ZooKeeper address of the form host[:port],host[:port][/chroot].
 struct ConnectString {
   std::vector<HostPort> servers;
-  std::string chroot;  // empty, or a path without a slash at its end
+  std::string chroot;  // Empty, or a path without a final slash.
 };
 Result<ConnectString> parse_connect_string(std::string_view text);
 
@@ -43,11 +43,11 @@ class Client {
 
   Client(Client&& other) noexcept;
   Client& operator=(Client&& other) noexcept;
-  ~Client();  // closes the session
+  ~Client();  // Closes the session.
 
   const HostPort& server() const { return server_; }
 
-  // Paths are below the chroot.
+  // These functions take paths relative to the chroot.
   Result<Stat> exists(std::string_view path);
   Result<Data> get_data(std::string_view path);
   Result<std::vector<std::string>> get_children(std::string_view path);

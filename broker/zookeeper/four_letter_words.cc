@@ -9,7 +9,7 @@
 namespace kafka::zookeeper {
 namespace {
 
-// Clients choose their requests by the number.
+// Clients choose which requests to send by this version number.
 constexpr std::string_view server_version = "3.5.9-kraftlab, built on KRaft";
 
 size_t connections(const Status& status) {

@@ -22,7 +22,7 @@ constexpr auto controller_keys = std::to_array<std::string_view>(
      "delete.topic.enable", "leader.imbalance.check.interval.seconds", "num.partitions",
      "unclean.leader.election.enable"});
 
-// Empty if it is not set.
+// Returns a property's trimmed value, or an empty string if it is not set.
 std::string value_in(const ConfigMap& properties, std::string_view name) {
   const auto found = properties.find(name);
   return found == properties.end() ? "" : std::string(trim(found->second));
@@ -88,7 +88,7 @@ Result<SessionTimeouts> session_timeouts(const ConfigMap& zookeeper) {
 
 // --- server.properties
 
-// The listeners of a list, without those for controllers.
+// Returns the listeners in the property `list`, without the controller listeners.
 std::vector<std::string> broker_listeners(const ConfigMap& broker, std::string_view list) {
   std::vector<std::string> listeners = split_list(value_in(broker, list));
   for (const std::string& name : split_list(value_in(broker, "controller.listener.names"))) {
@@ -97,8 +97,9 @@ std::vector<std::string> broker_listeners(const ConfigMap& broker, std::string_v
   return listeners;
 }
 
-// Tutorials describe the file that Kafka shipped then: broker 0, /tmp/kafka-logs, and an advertised
-// port that follows `listeners`. So the distribution's values give way, unless somebody changed them.
+// Old tutorials assume the defaults of their time: broker 0, /tmp/kafka-logs, and an advertised
+// port that follows `listeners`. These replace the distribution's values, unless the user changed
+// those.
 void use_old_defaults(ConfigMap& broker) {
   const std::string node_id = value_in(broker, "node.id");
   broker.try_emplace("broker.id", node_id == "1" ? "0" : node_id);

@@ -1,10 +1,10 @@
-// The properties of ZooKeeper's time, as those of a KRaft controller and of its brokers. Pure.
+// Translates ZooKeeper-style properties into those of a KRaft controller and its brokers. Pure.
 //
 //   zookeeper.properties   a controller that is the quorum's only voter, on clientPort
 //   server.properties      a broker whose controller is at zookeeper.connect
 //
-// In ZooKeeper's time the controller was one of the brokers, and decided by that broker's settings.
-// So a broker that joins hands those settings over: controller_settings_in().
+// With ZooKeeper, the controller was one of the brokers, and used that broker's settings. So a
+// broker that joins sends those settings to the controller: see controller_settings_in().
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,8 @@
 
 namespace kafka::zookeeper {
 
-inline constexpr int32_t controller_id = 999'999;  // far from the ids that brokers have or get
+// This is far above any usual or generated broker id.
+inline constexpr int32_t controller_id = 999'999;
 
 struct SessionTimeouts {
   int32_t min_ms = 0;
@@ -29,29 +30,31 @@ struct ServerProperties {
   SessionTimeouts timeouts;
 };
 
-// Refuses ensembles and security. Other settings of ZooKeeper's have no effect.
+// Reads zookeeper.properties. It refuses ensembles and security, and ignores unknown settings.
 Result<ServerProperties> read_server_properties(const ConfigMap& zookeeper);
 
 enum class Use : uint8_t {
-  None,      // no zookeeper.connect, or a broker or a controller of a KRaft cluster
-  Optional,  // a node that can be its own controller, as in the distribution's server.properties
-  Required,  // no process.roles
+  None,      // The node has no zookeeper.connect, or has only one KRaft role.
+  Optional,  // The node has both KRaft roles, as in the distribution's server.properties.
+  Required,  // The node has zookeeper.connect and no process.roles.
 };
 Use use_of_zookeeper(const ConfigMap& broker);
 
-// Whether zookeeper.connect is the line of the distribution's server.properties.
+// Whether zookeeper.connect has the same value as in the distribution's server.properties.
 bool has_default_address(const ConfigMap& broker);
 
 struct BrokerProperties {
-  ConfigMap properties;       // without an id and the controller's address: see joined()
-  std::optional<int32_t> id;  // nothing: that of the directories, or a generated one
-  std::optional<int32_t> generated_ids_after;  // nothing: broker.id.generation.enable=false
+  ConfigMap properties;  // joined() adds the node id and the controller's address.
+  // Without an id, the broker uses the one in its directories, or gets a generated one.
+  std::optional<int32_t> id;
+  // The value of reserved.broker.max.id, or nullopt if broker.id.generation.enable is false.
+  std::optional<int32_t> generated_ids_after;
   int32_t connection_timeout_ms = 0;
 
   ConfigMap joined(int32_t broker_id, const HostPort& controller) const;
 };
 
-// Refuses an authorizer, and security towards ZooKeeper.
+// Reads server.properties. It refuses an authorizer, and TLS or ACLs for ZooKeeper.
 Result<BrokerProperties> read_broker_properties(const ConfigMap& broker);
 
 // Whether this configuration came from joined().
@@ -59,7 +62,7 @@ bool has_joined(const BrokerConfig& config);
 
 ConfigMap controller_settings_in(const ConfigMap& broker);
 
-// One server holds one cluster, so all its brokers must name the chroot that the first one named.
+// A server holds one cluster, so every broker must name the same chroot as the first one did.
 Result<> check_chroot(const std::string& chroot, const std::optional<std::string>& of_cluster);
 
 }  // namespace kafka::zookeeper

@@ -73,13 +73,13 @@ void Service::on_connect(uint64_t connection, std::string peer, std::span<const 
 void Service::on_disconnect(uint64_t connection) {
   sessions_.detach(connection);
   watches_.drop(connection);
-  if (!writes_.empty()) {  // the first one runs to its end
+  if (!writes_.empty()) {  // Drop the connection's waiting writes. The running write must finish.
     const auto waits = [&](const Write& write) { return write.connection == connection; };
     writes_.erase(std::remove_if(writes_.begin() + 1, writes_.end(), waits), writes_.end());
   }
 }
 
-// A connection whose write waits is held, so its pings are not heard.
+// A session with a queued write does not expire, because its pings are not read meanwhile.
 void Service::expire_sessions(TimeMs now_ms) {
   for (const Write& write : writes_) {
     if (Session* session = sessions_.of(write.connection)) {
@@ -126,12 +126,12 @@ void Service::on_frame(uint64_t connection, std::span<const uint8_t> frame, Time
   }
 }
 
-// Does nothing with a request that cannot be read.
+// Handles one request. It ignores a request that cannot be read, which on_frame() then reports.
 void Service::dispatch(Session& session, const RequestHeader& header, Reader& in) {
   const uint64_t connection = session.connection;
   switch (header.op) {
     case Op::Ping:
-    case Op::Auth:  // every client may do everything, so a name changes nothing
+    case Op::Auth:  // Every client may do everything, so credentials are ignored.
       reply(connection, header.xid, Code::Ok);
       return;
     case Op::Close:
@@ -221,7 +221,7 @@ void Service::answer_read(uint64_t connection, const RequestHeader& header,
 
 // --- watches
 
-// What the client has missed fires at once; the other watches are set again.
+// Restores a reconnected client's watches. A watch whose event the client missed fires at once.
 void Service::restore_watches(uint64_t connection, int32_t xid, const SetWatchesRequest& request) {
   const auto restore = [&](const std::vector<std::string>& paths, WatchKind kind, auto missed) {
     return std::ranges::all_of(paths, [&](const std::string& path) {
@@ -252,7 +252,7 @@ void Service::restore_watches(uint64_t connection, int32_t xid, const SetWatches
   }
 }
 
-// False if it had to close the connection.
+// Sets a watch. If a limit is exceeded, it closes the connection and returns false.
 bool Service::watch(uint64_t connection, WatchKind kind, const std::string& path) {
   if (watches_.add(connection, kind, path)) {
     return true;

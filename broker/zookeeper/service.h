@@ -4,9 +4,9 @@
 //                         write: an Operation (writes.h) --> the controller --> metadata log
 //                                --> on_metadata(): watches fire --> on_done(): the answer
 //
-// A connection's requests are answered in order, and it hears of a change before any answer that
-// shows the change. One write runs at a time, so that a version which was checked still holds when
-// the write is decided. The caller carries out take_output() after every call.
+// A connection gets its responses in order, and gets a change's watch event before any response
+// that shows the change. One write runs at a time, so that a checked version still holds when the
+// write is decided. After every call, the caller must carry out take_output().
 //
 // Note: notes/kraft_and_zookeeper.md
 #pragma once
@@ -29,20 +29,20 @@ namespace kafka::zookeeper {
 struct Action {
   enum class Kind : uint8_t {
     Send,
-    Hold,     // pass on no more frames of this connection,
-    Release,  // until this
-    Close,    // after what was sent
+    Hold,     // Stop passing this connection's frames to the service.
+    Release,  // Resume passing frames after a Hold.
+    Close,    // Close the connection after the bytes that were already sent.
   };
   Kind kind = Kind::Send;
   uint64_t connection = 0;
   Bytes bytes;
-  std::string reason;  // of Close; empty: a normal end
+  std::string reason;  // The reason for a Close. It is empty for a normal close.
 };
 
 struct Output {
-  std::vector<Action> actions;  // in order
+  std::vector<Action> actions;  // The caller must carry these out in order.
   std::vector<std::string> warnings;
-  std::optional<Operation> operation;  // carry it out, then call on_done()
+  std::optional<Operation> operation;  // The caller must run this, and then call on_done().
 };
 
 // Whether the first frame of a connection is ZooKeeper's. Kafka would read its four zero bytes as
@@ -51,7 +51,8 @@ bool is_connect_request(std::span<const uint8_t> frame);
 
 class Service {
  public:
-  static constexpr size_t pending_configs_max = 64;  // of topics that are not created yet
+  // The most configurations that are kept for topics that do not exist yet.
+  static constexpr size_t pending_configs_max = 64;
 
   // The references must outlive the service.
   Service(const MetadataImage& image, const BrokerConfig& config, Random& random,
@@ -61,9 +62,10 @@ class Service {
                   TimeMs now_ms);
   bool serves(uint64_t connection) { return sessions_.of(connection) != nullptr; }
   void on_frame(uint64_t connection, std::span<const uint8_t> frame, TimeMs now_ms);
-  // A length that no frame may have: perhaps a four-letter word. Else there may be no action.
+  // Handles an impossible frame length, which may be a four-letter command. If it is not, and the
+  // connection has no session, there is no action.
   void on_invalid_length(uint64_t connection, int32_t length);
-  void on_disconnect(uint64_t connection);  // has no output
+  void on_disconnect(uint64_t connection);  // Unlike the other calls, this produces no output.
 
   void on_metadata(const MetadataDelta& delta, TimeMs now_ms);
   void on_done(const Result<>& outcome, TimeMs now_ms);
@@ -80,10 +82,11 @@ class Service {
     std::string path;
     std::string data;
     int32_t version = any_version;
-    std::optional<BrokerSettings> settings;  // that hold once its operation is done
+    // These take effect once the write's operation is done.
+    std::optional<BrokerSettings> settings;
   };
 
-  // service.cc
+  // These functions are defined in service.cc.
   void dispatch(Session& session, const RequestHeader& header, Reader& in);
   void answer_read(uint64_t connection, const RequestHeader& header, const ReadRequest& request);
   void restore_watches(uint64_t connection, int32_t xid, const SetWatchesRequest& request);
@@ -98,7 +101,7 @@ class Service {
     send(connection, frame_of(ReplyHeader{xid, tree_.zxid(), code}, body...));
   }
 
-  // service_writes.cc
+  // These functions are defined in service_writes.cc.
   void queue_create(uint64_t connection, const RequestHeader& header, CreateRequest request);
   void queue(Write write);
   void run_writes();
@@ -114,8 +117,9 @@ class Service {
   View view_;
   Sessions sessions_;
   Watches watches_;
-  std::deque<Write> writes_;  // at most one of each connection; the first one is running
-  std::deque<std::string> pending_configs_;  // their topics, oldest first
+  std::deque<Write> writes_;  // Each connection has at most one write. The first one is running.
+  // The topics that have a pending configuration, oldest first.
+  std::deque<std::string> pending_configs_;
   int64_t sequential_znodes_ = 0;
   int64_t received_ = 0;
   int64_t sent_ = 0;

@@ -28,7 +28,7 @@ void Service::queue(Write write) {
   }
 }
 
-// Until one has to wait for its operation.
+// Runs the queued writes until one has to wait for its operation.
 void Service::run_writes() {
   while (!writes_.empty() && !begin(writes_.front())) {
     output_.actions.push_back({Action::Kind::Release, writes_.front().connection});
@@ -51,7 +51,8 @@ Code Service::precondition(const Write& write) const {
                                                                               : Code::BadVersion;
 }
 
-// True if an operation was started; otherwise the write is answered.
+// Starts a write. Returns true if it waits for an operation, or false if its response is already
+// sent.
 bool Service::begin(Write& write) {
   if (const Code code = precondition(write); code != Code::Ok) {
     reply(write.connection, write.header.xid, code);
@@ -80,7 +81,8 @@ bool Service::begin(Write& write) {
   return false;
 }
 
-// Its znode is all that holds it. A tool that failed between its two requests leaves one behind.
+// Keeps the configuration of a topic that does not exist yet, only as a znode. The number is
+// limited, because a tool that fails before it creates the topic leaves the znode behind.
 void Service::keep(const PendingConfig& pending) {
   const auto path_of = [&](const std::string& topic) {
     return fmt::format("{}/config/topics/{}", view_.chroot(), topic);
@@ -111,7 +113,8 @@ void Service::on_done(const Result<>& outcome, TimeMs now_ms) {
   run_writes();
 }
 
-// Some znodes are only orders, such as a deletion: they are gone when the answer leaves.
+// Sends a write's response. The znode may not exist, because some, such as a request to delete a
+// topic, are only commands.
 void Service::answer_write(const Write& write, const Result<>& outcome) {
   const auto [xid, op] = write.header;
   const Znode* znode = tree_.find(write.path);

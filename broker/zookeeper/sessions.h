@@ -1,4 +1,4 @@
-// Sessions: the clients of port 2181. Pure.
+// Sessions: the sessions of ZooKeeper clients. Pure.
 //
 // A session outlives its connection: a client that connects again within its timeout, with its id
 // and password, continues it. Sessions are in memory only, so a restart of the server expires them.
@@ -21,11 +21,11 @@ struct Session {
   std::string password;
   int32_t timeout_ms = 0;
   int64_t deadline_ms = 0;
-  uint64_t connection = 0;  // 0: none at the moment
-  std::string peer;         // host:port
+  uint64_t connection = 0;  // 0 while the session has no connection.
+  std::string peer;         // The client's address as host:port.
   int64_t received = 0;
   int64_t sent = 0;
-  int32_t log_lines = 0;  // about its refused requests
+  int32_t log_lines = 0;  // The number of warnings logged about this session's requests.
 };
 
 class Sessions {
@@ -34,19 +34,20 @@ class Sessions {
 
   Sessions(SessionTimeouts timeouts, Random& random) : timeouts_(timeouts), random_(random) {}
 
-  // Null if all sessions have a connection. Otherwise one that has none gives way.
+  // Opens a session. At sessions_max, it evicts a session without a connection, or returns null if
+  // every session has one.
   Session* open(int32_t timeout_ms);
-  // Null if it has expired, or if the password is wrong.
+  // Returns the request's session, or null if it has expired or the password is wrong.
   Session* resume(const ConnectRequest& request);
   void attach(Session& session, uint64_t connection);
   void detach(uint64_t connection);
   void close(int64_t id);
 
-  Session* of(uint64_t connection);  // null: none
+  Session* of(uint64_t connection);  // Returns null if the connection has no session.
   const std::map<int64_t, Session>& all() const { return sessions_; }
   const SessionTimeouts& timeouts() const { return timeouts_; }
 
-  int64_t next_deadline_ms() const;  // INT64_MAX: none
+  int64_t next_deadline_ms() const;  // Returns INT64_MAX if there are no sessions.
   std::vector<int64_t> expired(int64_t now_ms) const;
 
  private:

@@ -5,7 +5,7 @@
 namespace kafka::zookeeper {
 namespace {
 
-// "/a/b" -> "/a", "b"
+// Splits a path such as "/a/b" into "/a" and "b".
 std::pair<std::string, std::string> parent_and_name(const std::string& path) {
   const size_t slash = path.rfind('/');
   return {path.substr(0, std::max<size_t>(slash, 1)), path.substr(slash + 1)};

@@ -1,7 +1,7 @@
 // Tree: znodes with their data and Stat, as ZooKeeper's clients read them. Pure.
 //
-// It holds no truth of its own: view.h fills it from the metadata. It notes each difference that a
-// call makes, which gives a znode its versions and fires the watches.
+// The tree is derived data: view.h fills it from the metadata. It records each change that a call
+// makes, from which the znodes get their versions and the watches fire.
 //
 // Invariant: the parent of each znode exists, and lists it.
 #pragma once
@@ -20,7 +20,7 @@ namespace kafka::zookeeper {
 
 inline constexpr size_t path_bytes_max = 1024;
 
-// Absolute, with no empty or relative part, no NUL, and at most path_bytes_max long.
+// Whether a path is absolute, has no empty or relative part and no NUL, and fits in path_bytes_max.
 bool is_valid_path(std::string_view path);
 
 struct Znode {
@@ -40,19 +40,19 @@ class Tree {
  public:
   Tree();
 
-  // When the next changes happen.
+  // Sets the zxid and the time that the next changes get.
   void set_position(int64_t zxid, int64_t wall_ms);
   int64_t zxid() const { return zxid_; }
   int64_t wall_ms() const { return wall_ms_; }
 
-  const Znode* find(std::string_view path) const;  // null: there is none
+  const Znode* find(std::string_view path) const;  // Returns null if the znode does not exist.
   const std::map<std::string, Znode, std::less<>>& znodes() const { return znodes_; }
 
   // Creates the znode and its missing parents, or changes its data. Equal data changes nothing.
   void put(const std::string& path, std::string data = {}, int64_t ephemeral_owner = 0);
-  // For an existing znode that is used as a counter.
+  // Sets the version of an existing znode that is used as a counter.
   void set_version(const std::string& path, int32_t version);
-  // With all that is below it. A missing znode is no error.
+  // Removes a znode and its subtree. A missing znode is not an error.
   void remove(const std::string& path);
 
   std::vector<Change> take_changes() { return std::exchange(changes_, {}); }

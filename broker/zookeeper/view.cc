@@ -20,7 +20,7 @@ int64_t session_of(const BrokerImage& broker) {
   return int64_t{1} << 56 | broker.epoch;
 }
 
-// An ephemeral znode never changes: it goes with its session, and another session creates it anew.
+// An ephemeral znode never changes. It is removed with its session, and a new session recreates it.
 void show_ephemeral(Tree& tree, const std::string& path, const BrokerImage* owner,
                     const auto& data_of) {
   const Znode* shown = tree.find(path);
@@ -146,7 +146,7 @@ void View::show_config(const ConfigResource& resource) {
   }
 }
 
-// A name that is no valid path, such as the empty one, is not shown.
+// Updates the quotas' znodes. An entity whose name is not a valid path, such as "", is not shown.
 void View::show_quotas() {
   std::set<std::string> removed = std::exchange(quota_paths_, {});
   for (const auto& [entity, quotas] : image_.client_quotas()) {
@@ -167,8 +167,8 @@ void View::show_quotas() {
   }
 }
 
-// ZooKeeper kept the znode of a removed quota for ever. Here it goes, so that the tree is never
-// larger than the metadata. A user's znode stays while one of its clients has a quota.
+// ZooKeeper kept the znode of a removed quota forever. Here it is removed, so that the tree is
+// never larger than the metadata. A user's znode stays while one of its clients has a quota.
 void View::remove_if_unused(std::string path) {
   const size_t type_end = path.find('/', (chroot_ + "/config/").size());
   for (; path.size() > type_end; path.erase(path.rfind('/'))) {

@@ -25,10 +25,10 @@ namespace kafka::zookeeper {
 
 class View {
  public:
-  // Both must outlive the view.
+  // `image` and `tree` must outlive the view.
   View(const MetadataImage& image, Tree& tree) : image_(image), tree_(tree) {}
 
-  // Call this first. With another chroot than before, the whole tree moves.
+  // Call this before show_changes(). If the chroot has changed, the whole tree moves.
   void show_settings(const BrokerSettings& settings);
   void show_changes(const MetadataDelta& delta);
 
@@ -48,7 +48,7 @@ class View {
   const MetadataImage& image_;
   Tree& tree_;
   std::string chroot_;
-  std::set<std::string> quota_paths_;  // the znodes that show a quota
+  std::set<std::string> quota_paths_;  // The paths of the znodes that show a quota.
 };
 
 }  // namespace kafka::zookeeper

@@ -1,4 +1,4 @@
-// Watches: which connection wants to hear of which znode. A watch fires once. Pure.
+// Watches: which connection watches which znode. A watch fires once. Pure.
 #pragma once
 
 #include <cstdint>
@@ -11,15 +11,16 @@
 
 namespace kafka::zookeeper {
 
-enum class WatchKind : uint8_t { Data, Children };  // Data: also whether the znode exists
+// A Data watch also fires when its znode is created or deleted.
+enum class WatchKind : uint8_t { Data, Children };
 
 class Watches {
  public:
-  // A watch counts as its path, twice, and what the containers take for it.
+  // The limits on memory. A watch counts as twice its path, plus the containers' overhead.
   static constexpr size_t connection_bytes_max = 8U << 20U;
   static constexpr size_t total_bytes_max = 64U << 20U;
 
-  // False, and no watch is set, above a limit.
+  // Sets a watch, or returns false if it would exceed a limit.
   [[nodiscard]] bool add(uint64_t connection, WatchKind kind, const std::string& path);
   // Removes the watches that the change fires, and returns their connections.
   std::set<uint64_t> fire(const Change& change);

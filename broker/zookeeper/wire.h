@@ -1,4 +1,4 @@
-// ZooKeeper's wire format, for both sides: service.h answers it, and client.h asks in it.
+// ZooKeeper's wire format, shared by the server (service.h) and the client (client.h).
 //
 //   frame        int32 length, then:
 //   first        ConnectRequest                  ->  ConnectResponse
@@ -20,7 +20,8 @@
 namespace kafka::zookeeper {
 
 inline constexpr int32_t default_port = 2181;
-inline constexpr int32_t frame_bytes_max = 0xfffff;  // the default of jute.maxbuffer
+// This is ZooKeeper's default for jute.maxbuffer.
+inline constexpr int32_t frame_bytes_max = 0xfffff;
 inline constexpr size_t password_bytes = 16;
 inline constexpr int32_t any_version = -1;
 inline constexpr int32_t notification_xid = -1;
@@ -56,11 +57,12 @@ enum class Code : int32_t {
 
 enum class EventType : int32_t { Created = 1, Deleted = 2, DataChanged = 3, ChildrenChanged = 4 };
 
-struct ConnectRequest {  // most clients add a byte: whether a read-only server will do
+// Most clients append a byte to this request, which says whether they accept a read-only server.
+struct ConnectRequest {
   int32_t protocol_version = 0;
   int64_t last_zxid_seen = 0;
   int32_t timeout_ms = 0;
-  int64_t session_id = 0;  // 0: a new session
+  int64_t session_id = 0;  // 0 asks for a new session.
   std::string password;
   static void wire(auto& m, auto&& w) {
     w(m.protocol_version, m.last_zxid_seen, m.timeout_ms, m.session_id, m.password);
@@ -69,7 +71,7 @@ struct ConnectRequest {  // most clients add a byte: whether a read-only server 
 
 struct ConnectResponse {
   int32_t protocol_version = 0;
-  int32_t timeout_ms = 0;  // 0: the session has expired
+  int32_t timeout_ms = 0;  // 0 means that the session has expired.
   int64_t session_id = 0;
   std::string password;
   static void wire(auto& m, auto&& w) {
@@ -109,20 +111,21 @@ struct Stat {
 };
 
 struct Acl {
-  int32_t permissions = 31;  // all
+  int32_t permissions = 31;  // 31 has all five permission bits set.
   std::string scheme = "world";
   std::string id = "anyone";
   static void wire(auto& m, auto&& w) { w(m.permissions, m.scheme, m.id); }
 };
 
-// Exists answers a Stat; GetData the data and a Stat; GetChildren the names; GetChildren2 both.
+// The request of the four reads. Exists returns a Stat, GetData the data and a Stat, GetChildren
+// the names, and GetChildren2 the names and a Stat.
 struct ReadRequest {
   std::string path;
   bool watch = false;
   static void wire(auto& m, auto&& w) { w(m.path, m.watch); }
 };
 
-// Create answers the path, and Create2 also a Stat.
+// The response to Create has the path, and the response to Create2 also has a Stat.
 struct CreateRequest {
   static constexpr int32_t sequential = 2;
   std::string path;
@@ -132,7 +135,7 @@ struct CreateRequest {
   static void wire(auto& m, auto&& w) { w(m.path, m.data, m.acls, m.flags); }
 };
 
-// SetData answers a Stat.
+// The response to SetData has a Stat.
 struct SetDataRequest {
   std::string path;
   std::string data;
@@ -153,7 +156,7 @@ struct SetWatchesRequest {
 
 struct WatcherEvent {
   EventType type = EventType::Created;
-  int32_t state = 3;  // connected
+  int32_t state = 3;  // 3 is the state SyncConnected.
   std::string path;
   static void wire(auto& m, auto&& w) { w(m.type, m.state, m.path); }
 };
@@ -177,7 +180,7 @@ void write_field(Writer& out, const T& field) {
   }
 }
 
-// Check `in.ok()` afterwards.
+// Reads one field. Errors are not returned, so check `in.ok()` afterwards.
 template <class T>
 void read_field(Reader& in, T& field) {
   if constexpr (std::is_enum_v<T>) {
@@ -206,7 +209,7 @@ T read(Reader& in) {
   return field;
 }
 
-// A whole frame, with its length.
+// Encodes the fields as a whole frame, including its length prefix.
 Bytes frame_of(const auto&... fields) {
   Writer out;
   out.int32(0);

@@ -24,7 +24,7 @@ std::unexpected<Error> unsupported(std::string reason) {
   return fail(ErrorCode::UnsupportedVersion, std::move(reason));
 }
 
-// The rest of a path that begins with `folder`.
+// Returns the rest of `path` after the prefix `folder`, or nullopt if it lacks that prefix.
 std::optional<std::string> below(std::string_view path, std::string_view folder) {
   return path.starts_with(folder) ? std::optional<std::string>(path.substr(folder.size()))
                                   : std::nullopt;
@@ -65,7 +65,7 @@ Result<Plan> configure_topic(const Cluster& cluster, const std::string& name,
   return plan;
 }
 
-// The client did not see the secrets, so its new set lacks them.
+// Keeps the broker's existing secrets. The tree hides them, so the client's new settings lack them.
 Result<Plan> configure_broker(const Cluster& cluster, const std::string& name,
                               std::string_view data) {
   const ConfigResource resource{ConfigResourceType::Broker, name == default_name ? "" : name};

@@ -1,4 +1,4 @@
-// What a create or a setData means to the controller. Pure.
+// Translates a ZooKeeper create or setData into an operation for the controller. Pure.
 //
 //   create /config/topics/T              no topic yet: keep the settings until it is created
 //   create /brokers/topics/T             CreateTopics, with those settings
@@ -40,11 +40,13 @@ struct PendingConfig {
 };
 
 struct Plan {
-  std::variant<std::monostate, PendingConfig, Operation> action;  // monostate: done already
-  std::vector<std::string> dropped;  // topic settings that Kafka 4 no longer has
+  // std::monostate means that the write needs no action.
+  std::variant<std::monostate, PendingConfig, Operation> action;
+  // The topic settings that were left out because Kafka 4 no longer has them.
+  std::vector<std::string> dropped;
 };
 
-// ZooKeeper's answers have only a code, so the reason goes to the server's log.
+// A refused write. ZooKeeper's responses have only a code, so the reason goes to the server's log.
 struct Refusal {
   Code code = Code::Unimplemented;
   std::string reason;
@@ -56,7 +58,7 @@ inline constexpr std::string_view only_kafkas_metadata =
     "this server is a KRaft controller, which stores only Kafka's metadata. An application that "
     "keeps its own znodes needs a real ZooKeeper";
 
-// What a write is decided by.
+// The state of the cluster from which plan_write() decides.
 struct Cluster {
   const MetadataImage& image;
   const BrokerConfig& config;

@@ -17,21 +17,22 @@
 namespace kafka::zookeeper {
 namespace {
 
-using Written = nlohmann::ordered_json;  // keeps Kafka's order of keys
-using Parsed = nlohmann::json;           // finds a key among many quickly
+using Written = nlohmann::ordered_json;  // This type keeps the keys in Kafka's order.
+using Parsed = nlohmann::json;           // This type finds a key quickly in a large object.
 
 struct QuotaFolder {
   std::string_view folder;
   std::string_view entity_type;
 };
-constexpr auto quota_folders =  // in the order of a path
+// The entity types, in the order in which they appear in a path.
+constexpr auto quota_folders =
     std::to_array<QuotaFolder>({{"users", "user"}, {"clients", "client-id"}, {"ips", "ip"}});
 
 std::string text_of_json(const Written& json) {
   return json.dump(-1, ' ', false, Written::error_handler_t::replace);
 }
 
-// The replicas of each partition that has some in this list.
+// Maps each partition to its replicas in `list`. Partitions with an empty list are left out.
 Written by_partition(const TopicImage& topic, std::vector<int32_t> PartitionImage::* list) {
   std::vector<std::pair<std::string, Written>> entries;
   for (size_t index = 0; index < topic.partitions.size(); ++index) {
@@ -50,7 +51,7 @@ Parsed parse_json(std::string_view data) {
   return Parsed::parse(data, nullptr, false);
 }
 
-// Null if `json` is no object, or lacks the key.
+// Returns a member of the object, or JSON null if `json` is not an object or lacks the key.
 const Parsed& member(const Parsed& json, const std::string& key) {
   static const Parsed null;
   const auto found = json.find(key);
@@ -107,7 +108,7 @@ std::string controller_json(int32_t broker_id, int64_t wall_ms) {
       {{"version", 1}, {"brokerid", broker_id}, {"timestamp", std::to_string(wall_ms)}});
 }
 
-// "host" and "port" are older than listeners: they name the first one in plain text.
+// The fields "host" and "port" predate listeners. They name the first PLAINTEXT listener.
 std::string broker_json(const BrokerImage& broker, int64_t wall_ms) {
   Written json = {{"features", Written::object()},
                   {"listener_security_protocol_map", Written::object()},
@@ -248,7 +249,7 @@ std::optional<QuotaEntity> quota_entity(std::string_view path) {
     }
     entity.emplace_back(type, written == default_name ? std::nullopt : decoded);
   }
-  std::ranges::sort(entity);  // as the image has them
+  std::ranges::sort(entity);  // The metadata image keeps an entity's parts sorted.
   return path.empty() && !entity.empty() ? std::optional(entity) : std::nullopt;
 }
 

@@ -7,8 +7,8 @@
 //   /zookeeper/kraft                        {"version":1,"cluster_id":"..."}
 //   /zookeeper/kraft/brokers                BrokerSettings
 //
-// The last two are outside any chroot. A broker reads the first to tell this server from a real
-// ZooKeeper. What the parse functions read comes from clients; their errors are INVALID_REQUEST.
+// The last two are outside any chroot. A broker reads /zookeeper/kraft to tell this server from a
+// real ZooKeeper. The parse functions read data from clients, and fail with INVALID_REQUEST.
 #pragma once
 
 #include <cstdint>
@@ -26,16 +26,19 @@ namespace kafka::zookeeper {
 inline constexpr std::string_view kraft_path = "/zookeeper/kraft";
 inline constexpr std::string_view broker_settings_path = "/zookeeper/kraft/brokers";
 inline constexpr std::string_view sequence_path = "/brokers/seqid";
-inline constexpr std::string_view default_name = "<default>";  // below /config
+// The name of a default entity under /config.
+inline constexpr std::string_view default_name = "<default>";
 
-// What brokers have told the controller. The metadata log has no record for it.
+// The settings that joining brokers have sent to the controller. They are not in the metadata log.
 struct BrokerSettings {
-  std::optional<std::string> chroot;  // nothing until the first broker has joined
-  ConfigMap config;                   // the controller_keys of the last one (properties.h)
-  int32_t generated_ids = 0;          // the version of sequence_path
+  std::optional<std::string> chroot;  // Unset until the first broker has joined.
+  ConfigMap config;  // The latest broker's values for controller_keys (properties.cc).
+  // The number of generated broker ids, shown as the version of sequence_path.
+  int32_t generated_ids = 0;
 };
 
-using Assignment = std::vector<std::vector<int32_t>>;  // the replicas of each partition
+// The replicas' broker ids for each partition.
+using Assignment = std::vector<std::vector<int32_t>>;
 
 std::string cluster_id_json(const std::string& cluster_id);
 std::string controller_json(int32_t broker_id, int64_t wall_ms);
@@ -48,14 +51,15 @@ std::string kraft_json(const std::string& cluster_id);
 std::string broker_settings_json(const BrokerSettings& settings);
 
 Result<Assignment> parse_topic_json(std::string_view data);
-Result<ConfigMap> parse_config_json(std::string_view data);   // no data: no settings
-Result<std::string> parse_kraft_json(std::string_view data);  // the cluster id
+Result<ConfigMap> parse_config_json(std::string_view data);   // Empty data means no settings.
+Result<std::string> parse_kraft_json(std::string_view data);  // Returns the cluster id.
 Result<BrokerSettings> parse_broker_settings_json(std::string_view data);
 
-// A password, or a setting that may be one because no table knows it.
+// Whether a broker setting is a password. An unknown setting counts as one.
 bool is_secret(std::string_view broker_config);
 
-// A quota's znode below /config, such as users/alice/clients/<default>. Names are percent-encoded.
+// These convert between a quota's entity and its path under /config, such as
+// users/alice/clients/<default>. Names are percent-encoded.
 std::string quota_path(const QuotaEntity& entity);
 std::optional<QuotaEntity> quota_entity(std::string_view path);
 

@@ -24,7 +24,8 @@ namespace {
 
 constexpr std::string_view join_logger = "kafka.zookeeper.ZooKeeperClient";
 constexpr std::string_view joined_marker = ".kraftlab_zookeeper";
-// A script starts both servers at once, so even a broker that can do without ZooKeeper waits.
+// Scripts start both servers at once, so even a broker for which ZooKeeper is optional waits this
+// long.
 constexpr int32_t optional_wait_ms = 3000;
 constexpr int32_t zookeeper_answer_ms = 5000;
 constexpr auto zookeeper_retry_backoff = std::chrono::milliseconds(50);
@@ -35,7 +36,7 @@ std::vector<std::string> directories_of(const BrokerConfig& config) {
   return directories;
 }
 
-// A directory that cannot be read counts as having the file: the start then says what is wrong.
+// A directory that cannot be read counts as having the file, so that the normal startup reports it.
 bool any_directory_has(Files& files, const BrokerConfig& config, std::string_view name) {
   return std::ranges::any_of(directories_of(config), [&](const std::string& directory) {
     const auto status = files.status(fmt::format("{}/{}", directory, name));
@@ -43,7 +44,7 @@ bool any_directory_has(Files& files, const BrokerConfig& config, std::string_vie
   });
 }
 
-// That of the first formatted directory. format_storage() compares the others.
+// Returns the identity in the first formatted directory. format_storage() compares the others.
 Result<std::optional<MetaProperties>> stored_identity(Files& files, const BrokerConfig& config) {
   for (const std::string& directory : directories_of(config)) {
     const std::string path = directory + "/meta.properties";
@@ -60,8 +61,8 @@ Result<std::optional<MetaProperties>> stored_identity(Files& files, const Broker
   return std::nullopt;
 }
 
-// Without eligible leader replicas, as then: with them, the controller's min.insync.replicas
-// would replace that of the brokers.
+// Formats without eligible leader replicas, as in ZooKeeper-based clusters. With that feature, the
+// controller's min.insync.replicas would replace that of the brokers.
 Result<> format_if_empty(Host& host, const BrokerConfig& config, const std::string& cluster_id) {
   SeededRandom random(host.entropy());
   const FormatOptions options{.cluster_id = cluster_id,
@@ -75,7 +76,8 @@ Result<> format_if_empty(Host& host, const BrokerConfig& config, const std::stri
   return {};
 }
 
-// Before the formatting, so that no crash leaves a formatted directory without it.
+// Call this before formatting, so that a crash cannot leave a formatted directory without the
+// marker.
 Result<> write_joined_marker(Files& files, const BrokerConfig& config) {
   std::error_code error;
   std::filesystem::create_directories(config.metadata_log_dir, error);
@@ -87,7 +89,7 @@ Result<> write_joined_marker(Files& files, const BrokerConfig& config) {
                                "This broker's controller is at zookeeper.connect.\n");
 }
 
-// The node's messages name settings that zookeeper.properties does not have.
+// Rewrites a node's error to use the setting names of zookeeper.properties.
 std::unexpected<Error> in_zookeepers_terms(Error error) {
   for (const auto& [kafkas, zookeepers] :
        {std::pair<std::string_view, std::string_view>{"`listeners`", "`clientPort`"},
@@ -134,7 +136,7 @@ class Joining {
       return join();
     }
     if (!read_settings()) {
-      return given_;  // whose own start names what is wrong
+      return given_;  // The normal startup will report the wrong setting.
     }
     if (!own && has_marker(config_)) {
       return join();
@@ -162,7 +164,7 @@ class Joining {
     return std::move(parsed.config);
   }
 
-  // A wrong setting is named before any wait.
+  // Validates the settings first, so that a wrong one is reported before any wait for ZooKeeper.
   Result<> read_settings() {
     auto address = TRY(zookeeper::parse_connect_string(given_.at("zookeeper.connect")));
     address_ = std::move(address);
@@ -303,7 +305,7 @@ class Joining {
   std::unique_ptr<Host> host_ = real_host();
   zookeeper::ConnectString address_;
   zookeeper::BrokerProperties broker_;
-  BrokerConfig config_;  // perhaps not with its final id
+  BrokerConfig config_;  // Its broker id may be a placeholder until ZooKeeper assigns one.
   std::string cluster_id_;
 };
 

@@ -175,7 +175,8 @@ void ZooKeeperDriver::finish(const Result<>& outcome) {
   carry_out();
 }
 
-// A request only moves a deadline later, so the timer may fire early, and never late.
+// Sets the timer for the next session expiry. Requests only postpone deadlines, so the timer may
+// fire early but never late.
 void ZooKeeperDriver::arm_expiry() {
   parts_.timers.cancel(expiry_timer_);
   if (const int64_t at_ms = service_.next_deadline_ms(); at_ms != INT64_MAX) {

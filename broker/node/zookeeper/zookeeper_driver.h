@@ -5,8 +5,8 @@
 //   a write                      a request to this node's controller, as a broker would forward it
 //   a broker's settings          stored in dataDir/broker-settings.json, and applied to this node
 //
-// The service orders its answers and events itself. So each request's slot in the outbox stays
-// empty, and all that the service sends is pushed.
+// The service orders its responses and watch events itself. So each request's slot in the outbox
+// stays empty, and everything that the service sends goes through Connection::push().
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ class ZooKeeperDriver {
   ZooKeeperDriver(NodeParts& parts, const zookeeper::SessionTimeouts& timeouts,
                   zookeeper::BrokerSettings settings);
 
-  // False: the frame is Kafka's.
+  // Returns true if the frame was ZooKeeper's and has been handled, or false if it is Kafka's.
   bool takes(const Caller& connection, uint64_t sequence, std::span<const uint8_t> frame);
   void on_invalid_length(uint64_t connection, int32_t length);
   void on_disconnect(uint64_t connection) { service_.on_disconnect(connection); }
