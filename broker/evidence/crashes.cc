@@ -19,7 +19,7 @@
 namespace kafka {
 namespace {
 
-// Accept, Release and Reject, as far as the request has them for this topic.
+// Returns which of Accept, Release and Reject a share request has for this topic.
 std::set<std::string_view> acknowledgements_of(const auto& topic) {
   constexpr std::array<std::string_view, 3> verbs = {"Accept", "Release", "Reject"};
   std::set<std::string_view> found;
@@ -35,7 +35,7 @@ std::set<std::string_view> acknowledgements_of(const auto& topic) {
   return found;
 }
 
-// Zeros take the place of records that are sent straight from a file.
+// Returns a response's bytes, with zeros in place of records that are sent directly from a file.
 Bytes with_splices_as_zeros(const Writer& answer) {
   const auto bytes = answer.bytes();
   Bytes whole;
@@ -53,7 +53,7 @@ bool is_crash_fault(const Fault& fault) {
   return fault.action == FaultAction::Crash;
 }
 
-// `*` stands for each topic that the fault does not name.
+// Whether `watched` covers the topic. `*` covers every topic that the fault does not name.
 bool is_watched(const Fault& fault, const std::set<std::string>& watched,
                 const std::string& topic) {
   return watched.contains(topic) ||

@@ -1,5 +1,5 @@
-// Reads a plan of faults, and a fault in the evidence. faults.h has the grammar. No other code takes
-// the text of a fault apart.
+// Parses fault plans, and the faults recorded in the evidence. faults.h has the grammar. No other
+// code parses the text of a fault.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,11 +14,11 @@
 namespace kafka {
 namespace {
 
-// What the evidence has between a fault and its step, by CrashMoment.
+// The separator between a fault and its step in the evidence, indexed by CrashMoment.
 constexpr std::array<std::string_view, 4> moment_words = {": ", ": before ", ": after ",
                                                           ": dropped"};
 
-// The words of one fault, taken from the front.
+// Words: a cursor that consumes the text of one fault word by word.
 class Words {
  public:
   explicit Words(std::string_view text) : rest_(text) {}
@@ -46,7 +46,8 @@ class Words {
     const auto value = parse_number<int64_t>(next());
     return value != 0 ? value : std::nullopt;
   }
-  // The milliseconds after a word like `after`, if it comes now; false when they are no such.
+  // Parses an optional clause such as `after 300 ms`. Returns false if `word` is followed by
+  // anything other than a nonzero number and "ms".
   bool take_ms(std::string_view word, int64_t& ms) {
     if (!take(word)) {
       return true;
@@ -78,7 +79,7 @@ std::optional<ErrorCode> error_named(std::string_view wanted) {
   return std::nullopt;
 }
 
-// Takes what follows `then`. False if that is nothing.
+// Parses the action after `then`. Returns false if it is missing.
 bool take_follow_up(Words& words, Fault& fault) {
   fault.order = fault.deed = words.rest();
   Words deed(fault.deed);
@@ -107,13 +108,14 @@ std::vector<std::string> topics_in(std::string_view list) {
   return topics;
 }
 
-// False if its number is wrong.
+// Parses an optional `times N`. Returns false if N is not a positive number.
 bool take_times(Words& words, Fault& fault) {
   fault.times = words.take("times") ? words.number().value_or(0) : fault.times;
   return fault.times > 0;
 }
 
-// What begins with `in`. False if it has another form.
+// Parses `in one partition [except TOPIC-N] [times N]`. Returns false if that is malformed, or if
+// the fault is not an error of Produce.
 bool take_one_partition(Words& words, Fault& fault) {
   fault.text_for_all = fault.text.substr(0, fault.text.size() - words.left());
   fault.topics = topics_in(fault.topic);
@@ -124,7 +126,8 @@ bool take_one_partition(Words& words, Fault& fault) {
          has_exception == fault.except.contains('-') && take_times(words, fault);
 }
 
-// What ends a fault: `times`, `after`, `in one partition`, `by`, `for` and `then`.
+// Parses the options at a fault's end: `times`, `after`, `in one partition`, `by`, `for` and
+// `then`.
 Result<Fault> parse_options(std::string_view text, Words& words, Fault fault) {
   if (!take_times(words, fault)) {
     return refuse_fault(text, "`times` takes a positive number");
@@ -166,7 +169,7 @@ Result<Fault> parse_options(std::string_view text, Words& words, Fault fault) {
   return fault;
 }
 
-// What follows `at`.
+// Parses the rest of a fault after the word `at`.
 Result<Fault> parse_occasion(std::string_view text, Words& words, Fault fault) {
   if (words.take("record") && fault.api == ApiKey::Produce) {
     fault.count = FaultCount::Records;
@@ -193,7 +196,7 @@ std::set<std::string> topics_after(std::string_view word, Words& words) {
   return {topics.begin(), topics.end()};
 }
 
-// What follows `crash` or `reject`.
+// Parses the rest of a fault after the word `crash` or `reject`.
 Result<Fault> parse_crash(std::string_view text, Words& words, Fault fault) {
   if (Words(words).next().contains('=')) {
     fault.programs = words.next();
@@ -217,7 +220,7 @@ Result<Fault> parse_crash(std::string_view text, Words& words, Fault fault) {
   return words.done() ? std::move(fault) : refuse_fault(text, "unexpected text after the fault");
 }
 
-// What follows `hold`.
+// Parses the rest of a fault after the word `hold`.
 Result<Fault> parse_hold(std::string_view text, Words& words, Fault fault) {
   fault.api = ApiKey::Fetch;
   fault.reading = topics_after("reading", words);
@@ -293,7 +296,8 @@ FiredFault::FiredFault(std::string recorded) : text_(std::move(recorded)) {
   }
   auto plan = parse_fault(text_);
   if (!plan) {
-    plan = parse_fault(text_ + " at request 1");  // lab 18 records "lose Produce"
+    // Lab 18 records "lose Produce", without the `at` clause.
+    plan = parse_fault(text_ + " at request 1");
   }
   Fault known = plan && plan->action != FaultAction::Crash ? std::move(*plan) : Fault();
   known.text = text_;

@@ -1,4 +1,4 @@
-// FiredFault: a fault as the evidence has it, read once by the parser (fault_syntax.cc). The text is
+// FiredFault: a fault that is recorded in the evidence, parsed once (fault_syntax.cc). Its text is
 // that of the plan (faults.h). A crash adds its moment and its step, and a rejection its step:
 //
 //   crash writing mails: before Produce mails
@@ -15,13 +15,14 @@ namespace kafka {
 struct Fault;
 enum class FaultAction : uint8_t;
 
-// Dropped: the request's program had crashed already.
+// Dropped means that the broker ignored a request because its program had already crashed.
 enum class CrashMoment : uint8_t { None, Before, After, Dropped };
 
 class FiredFault {
  public:
-  FiredFault() = default;  // no fault
-  // Keeps every text. If it is not a fault of this release, the action is Unknown.
+  FiredFault() = default;  // The empty value means that no fault fired.
+  // Parses a recorded text, and always keeps it. If this release does not know the fault, the
+  // action is Unknown.
   explicit FiredFault(std::string recorded);
   FiredFault(const Fault& plan, CrashMoment moment, std::string step);
 
@@ -29,11 +30,12 @@ class FiredFault {
   bool is(FaultAction action) const;
   const Fault& plan() const;
   CrashMoment moment() const { return moment_; }
-  const std::string& step() const { return step_; }  // "Produce mails", "delivery of orders"
+  // Returns the program's step, such as "Produce mails" or "delivery of orders".
+  const std::string& step() const { return step_; }
   bool is_crash() const { return moment_ == CrashMoment::Before || moment_ == CrashMoment::After; }
   bool is_at_delivery() const;
 
-  // To show or record it. Decisions use the members above.
+  // The text is for display and for recording. Decisions must use the parsed members above.
   const std::string& text() const { return text_; }
   bool operator==(std::string_view other) const { return text_ == other; }
 
@@ -48,7 +50,8 @@ class FiredFault {
 
  private:
   std::string text_;
-  std::shared_ptr<const Fault> plan_;  // a pointer, because each exchange has a FiredFault
+  // A pointer keeps FiredFault small, because every exchange has one.
+  std::shared_ptr<const Fault> plan_;
   CrashMoment moment_ = CrashMoment::None;
   std::string step_;
 };

@@ -11,7 +11,7 @@
 namespace kafka {
 namespace {
 
-// Knows a topic by the name of its field, or of the list that holds it.
+// Visits a message's fields, and recognizes a topic by the name of its field or its enclosing list.
 class TopicSearch {
  public:
   template <class F, class... Rest>

@@ -1,4 +1,4 @@
-// The topics that a request of any API names, for a fault's `of TOPIC`. Pure.
+// Finds the topics that a request of any API names, for a fault's `of TOPIC`. Pure.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace kafka {
 
-// One of the two, depending on the request's version.
+// A topic in a request. Either the name or the id is set, depending on the request's version.
 struct NamedTopic {
   std::string name;
   Uuid id;
@@ -18,7 +18,7 @@ struct NamedTopic {
 
 bool can_name_topics(ApiKey api);
 
-// None if it cannot be read.
+// Returns the topics that a request names, or none if the request cannot be decoded.
 std::vector<NamedTopic> topics_named_in(const RequestFrame& request);
 
 }  // namespace kafka

@@ -10,7 +10,7 @@
 
 namespace kafka::evidence {
 
-// `last` is the id that the kernel gave out last.
+// Sorts process ids from the newest to the oldest. `last` is the id that the kernel assigned last.
 inline std::vector<pid_t> newest_first(std::vector<pid_t> processes, pid_t last) {
   std::ranges::sort(processes, std::greater());
   std::ranges::rotate(processes, std::ranges::lower_bound(processes, last, std::greater()));

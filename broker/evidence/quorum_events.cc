@@ -44,7 +44,7 @@ struct QuorumFieldReader {
   }
   static bool read(StateLine& value, int32_t& number) { return value.take("", number); }
   static bool read(StateLine& value, int64_t& number) {
-    return value.take("", number) && number >= 0;  // an offset
+    return value.take("", number) && number >= 0;  // Every int64_t field is an offset.
   }
 
   void operator()(std::string_view name, auto& field, int64_t /*absent*/ = 0) {

@@ -1,5 +1,5 @@
 // Quorum events: what a node records about its part in the metadata quorum. Each is the text of an
-// `event` (format.h), as the lines of state.h are. A History leaves them out: no rule judges them.
+// `event` (format.h), like the lines of state.h. A History omits them, because no rule uses them.
 //
 //   line := "__cluster_metadata: " kind (" " name "=" value)*
 //
@@ -31,14 +31,15 @@ namespace kafka::evidence {
 struct RaftRole {
   static constexpr std::string_view kind = "role";
 
-  std::string is;  // unattached, prospective, candidate, leader, follower or resigned
+  std::string is;  // The role: unattached, prospective, candidate, leader, follower or resigned.
   int32_t epoch = 0;
   int32_t leader = -1;
-  int32_t vote = -1;  // in this epoch
+  int32_t vote = -1;  // The node that this node voted for in this epoch, or -1.
   std::vector<int32_t> voters = {};
-  std::vector<int32_t> granted = {};  // its pre-votes if it is prospective, or else its votes
-  // start: the process has started. leader-gone: the leader has resigned or closed the connection.
-  // stopping: the node shuts down. Without a cause, a timeout or a message has changed the role.
+  // The voters that granted this node their vote, or their pre-vote if it is prospective.
+  std::vector<int32_t> granted = {};
+  // Why the role changed. "start": the process has started. "leader-gone": the leader has resigned
+  // or closed the connection. "stopping": the node shuts down. Empty: a timeout or a message.
   std::string cause = {};
 
   bool operator==(const RaftRole&) const = default;
@@ -58,9 +59,10 @@ struct RaftVote {
   static constexpr std::string_view kind = "vote";
 
   int32_t candidate = -1;
-  int32_t epoch = 0;  // of the request
+  int32_t epoch = 0;  // The epoch in the candidate's request.
   bool pre_vote = false;
-  std::string refusal = {};  // old-epoch, log-behind, voted, has-leader or invalid; empty: granted
+  // Empty if the vote was granted, or else old-epoch, log-behind, voted, has-leader or invalid.
+  std::string refusal = {};
   // The logs that were compared: the epoch of the last record, and the log end offset.
   int32_t candidate_epoch = 0;
   int64_t candidate_end = 0;
@@ -80,17 +82,19 @@ struct RaftVote {
   }
 };
 
-// One batch, or consecutive batches of no-ops. Values of settings and credentials are not recorded.
+// An append to the metadata log: one batch, or consecutive batches of no-ops. The values of
+// settings and credentials are not recorded.
 struct RaftAppend {
   static constexpr std::string_view kind = "append";
 
   int64_t from = 0;
-  int64_t to = 0;  // exclusive
+  int64_t to = 0;  // The offset after the last appended record.
   int32_t epoch = 0;
-  std::string record = {};   // Kafka's name for the type of the batch's main record
-  std::string subject = {};  // the topic, the partition or the node that it is about, if known
-  std::string change = {};   // of a broker's registration: fence, unfence or shutdown
-  bool held = false;         // the log had these records already
+  std::string record = {};  // Kafka's name for the type of the batch's main record
+  // The topic, the partition or the node that the record is about, if known.
+  std::string subject = {};
+  std::string change = {};  // How a broker's registration changed: fence, unfence or shutdown.
+  bool held = false;        // True if the log already had these records when the recording began.
 
   bool operator==(const RaftAppend&) const = default;
   static void fields(auto& append, auto& field) {
@@ -117,7 +121,7 @@ struct RaftCommit {
 struct RaftTruncate {
   static constexpr std::string_view kind = "truncate";
 
-  int64_t from = 0;  // the log end before
+  int64_t from = 0;  // The log end offset before the truncation.
   int64_t to = 0;
 
   bool operator==(const RaftTruncate&) const = default;
@@ -127,12 +131,12 @@ struct RaftTruncate {
   }
 };
 
-// The log has exactly these offsets. A snapshot holds what came before them.
+// The range of offsets in the metadata log. A snapshot holds the records before `start`.
 struct RaftRange {
   static constexpr std::string_view kind = "range";
 
   int64_t start = 0;
-  int64_t end = 0;  // exclusive
+  int64_t end = 0;  // The offset after the last record.
 
   bool operator==(const RaftRange&) const = default;
   static void fields(auto& range, auto& field) {
@@ -145,10 +149,11 @@ using QuorumEvent =
     std::variant<RaftRole, RaftVote, RaftAppend, RaftCommit, RaftTruncate, RaftRange>;
 
 bool is_quorum_event(std::string_view line);
-// What an idle quorum keeps recording: no-ops and high watermarks. It reads only a few words.
+// Whether a line is a no-op or a commit, which even an idle quorum keeps recording. It is cheaper
+// than decoding the line.
 bool is_idle_quorum_event(std::string_view line);
 std::string encode_quorum_event(const QuorumEvent& event);
-// Nothing for another line, for an unknown kind, and for a value that cannot be read.
+// Returns nullopt if the line is not a quorum event, has an unknown kind, or has an invalid value.
 std::optional<QuorumEvent> decode_quorum_event(std::string_view line);
 
 }  // namespace kafka::evidence

@@ -29,7 +29,8 @@ evidence::RaftRole recorded_role(const Raft& raft) {
   return role;
 }
 
-// If several reasons apply, the one that time cannot change comes first.
+// Returns why a vote was refused. If several reasons apply, it prefers one that waiting cannot
+// change.
 const char* reason_of_refusal(const Raft& raft, const evidence::RaftVote& vote, ErrorCode error) {
   if (error != ErrorCode::None) {
     return error == ErrorCode::FencedLeaderEpoch ? "old-epoch" : "invalid";
@@ -69,8 +70,8 @@ void note_subject(const MetadataRecord& record, const MetadataImage& image,
   }
 }
 
-// The main record is the first one that does not merely follow from another. `record` stays empty
-// if the batch cannot be read; the node itself stops for that when the batch is committed.
+// Describes a batch by its main record: the first one that is not a side effect of another.
+// `record` stays empty if the batch is unreadable. The node stops when such a batch is committed.
 void note_main_record(const BatchView& batch, RecordReader& reader, const MetadataImage& image,
                       evidence::RaftAppend& append) {
   RecordView view;
@@ -97,7 +98,7 @@ void note_main_record(const BatchView& batch, RecordReader& reader, const Metada
   }
 }
 
-// Returns whether `next` has become a part of `last`.
+// Merges `next` into `last` if they are consecutive no-ops of one epoch. Returns whether it did.
 bool extend_no_ops(evidence::RaftAppend& last, const evidence::RaftAppend& next) {
   const bool extends = last.record == "NoOpRecord" && next.record == last.record &&
                        next.epoch == last.epoch && next.from == last.to;
@@ -153,7 +154,7 @@ void QuorumRecorder::on_vote(const Raft& raft, const VoteRequest& request,
   const auto* asked = metadata_partition(request.topics);
   const auto* answer = metadata_partition(response.topics);
   if (asked == nullptr || answer == nullptr) {
-    return;  // it was not a request of this quorum
+    return;  // The request was not about the metadata partition.
   }
   evidence::RaftVote vote{.candidate = asked->replica_id,
                           .epoch = asked->replica_epoch,
@@ -237,7 +238,7 @@ void QuorumRecorder::record_deferred() {
   }
 }
 
-// The recorder may begin a new part and call repeat(), so the members are up to date by now.
+// The recorder may begin a new part and call repeat(), so callers must update the members first.
 void QuorumRecorder::record(const evidence::QuorumEvent& event) {
   recorder_.on_event(evidence::encode_quorum_event(event));
   recorder_.flush();

@@ -1,9 +1,9 @@
 // QuorumRecorder: records a node's roles, its votes and its metadata log (quorum_events.h).
 //
-// It writes each event to the file at once. So the event is there before any message that follows
-// from it leaves the node, and a killed node loses at most the event that it was recording.
-// Only a node without any peer collects its no-ops first, so that an idle broker does not displace
-// its clients' requests from a live recording.
+// It writes each event to the file at once. So the event is recorded before any message that
+// results from it leaves the node, and a killed node loses at most one event. Only a node without
+// peers batches its no-ops, so that they do not displace its clients' requests from a live
+// recording.
 //
 // Thread: the core thread.
 #pragma once
@@ -24,7 +24,7 @@ namespace kafka {
 
 class QuorumRecorder final : public RaftObserver {
  public:
-  // `image` names the topics.
+  // `image` is used to look up the names of topics.
   QuorumRecorder(EvidenceRecorder& recorder, const MetadataImage& image)
       : recorder_(recorder), image_(image) {}
 
@@ -55,10 +55,12 @@ class QuorumRecorder final : public RaftObserver {
   RecordReader reader_;
   evidence::RaftRole role_;
   evidence::RaftRange range_;
-  std::deque<evidence::RaftAppend> held_;  // the end of the log
+  // The newest appends, at most held_max, which repeat() records again.
+  std::deque<evidence::RaftAppend> held_;
   int64_t high_watermark_ = -1;
   bool is_alone_ = false;
-  std::optional<evidence::RaftAppend> deferred_;  // held, and not recorded yet
+  // An append that is in held_, but has not been recorded yet.
+  std::optional<evidence::RaftAppend> deferred_;
 };
 
 }  // namespace kafka

@@ -31,10 +31,12 @@ namespace {
 constexpr std::string_view hidden_text = "[hidden]";
 constexpr int8_t topic_resource = 2;
 constexpr int8_t broker_resource = 4;
-constexpr size_t frame_head_bytes = 4;  // a request's key and version; a response's correlation id
+// The first bytes hold a request's key and version, or a response's correlation id.
+constexpr size_t frame_head_bytes = 4;
 
-// As in DescribeConfigs, an unknown setting of a broker is secret: it may be a plugin's password.
-// A topic's is mostly a misspelling, and a verdict names its value.
+// As in DescribeConfigs, an unknown broker setting is secret, because it may be a plugin's
+// password. An unknown topic setting is usually a misspelling whose value a verdict shows, so it is
+// secret only if its name suggests that.
 bool is_secret_setting(int8_t resource, std::string name) {
   if (const ConfigDef* known = find_broker_config(name)) {
     return known->is_sensitive();
@@ -81,11 +83,11 @@ struct SplitFrame {
   BytesView body;
   int16_t version = 0;
 
-  // The frame after `edit` has changed its message; nothing if it changed nothing.
+  // Applies `edit` to the message, and returns the new frame, or nullopt if nothing changed.
   template <Message M>
   [[nodiscard]] std::optional<Bytes> edited(const auto& edit) const {
     const BytesView header = whole.first(whole.size() - body.size());
-    // Decoding a long list would stop all clients. An envelope is no list.
+    // Decoding a long list would block all clients. An Envelope has no list, so it is cheap.
     if (M::key != ApiKey::Envelope && whole.size() > whole_bytes_max) {
       return zeroed_after(whole, header.size());
     }
@@ -136,7 +138,7 @@ std::optional<Bytes> redacted_request(ApiKey key, const SplitFrame& frame) {
       return frame.edited<RenewDelegationTokenRequest>([](auto& request) { hide(request.hmac); });
     case ApiKey::ExpireDelegationToken:
       return frame.edited<ExpireDelegationTokenRequest>([](auto& request) { hide(request.hmac); });
-    case ApiKey::Envelope:  // inside another, where no broker puts it
+    case ApiKey::Envelope:  // This Envelope is nested in another one, which no broker does.
       return zeroed_after(frame.whole, frame_head_bytes);
     default:
       return std::nullopt;
@@ -145,7 +147,8 @@ std::optional<Bytes> redacted_request(ApiKey key, const SplitFrame& frame) {
 
 constexpr std::string_view metadata_log_name = "__cluster_metadata";
 
-// A search spares a consumer's Fetch the decoding. The response shows whether it found the topic.
+// Whether the response may hold a secret. A Fetch is searched instead of decoded, which is faster.
+// A false match is harmless, because the response's topics are checked again.
 bool may_return_secret(ApiKey key, std::string_view body) {
   constexpr std::string_view metadata_log_id{"\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\1", 16};
   if (key == ApiKey::Fetch) {
@@ -161,7 +164,7 @@ struct RedactedRequest {
 };
 
 RedactedRequest redact_request(BytesView frame, const Result<RequestFrame>& request) {
-  if (!request) {  // after SaslHandshake v0, a client sends its password without a header
+  if (!request) {  // After SaslHandshake v0, a client sends its password without a header.
     return {.frame = zeroed_after(frame, frame_head_bytes)};
   }
   const auto key = static_cast<ApiKey>(request->header.api_key);
@@ -199,7 +202,7 @@ bool is_secret_record(BytesView value) {
   return std::holds_alternative<UserScramCredentialRecord>(*record);
 }
 
-// `part` points into `frame`.
+// Returns a writable span for `part`, which must point into `frame`.
 std::span<uint8_t> writable_part(Bytes& frame, BytesView part) {
   return part.empty() ? std::span<uint8_t>()
                       : std::span(frame).subspan(static_cast<size_t>(part.data() - frame.data()),
@@ -226,7 +229,8 @@ void zero_secret_records(Bytes& frame, BytesView records) {
   zero(records);
 }
 
-// In place, so that the holes of the entry keep their positions.
+// Redacts in place, so that the entry's holes (records that were not recorded) keep their
+// positions.
 Result<> redact_fetch(Bytes& frame, BytesView body, int16_t version) {
   const auto response = TRY(decode<FetchResponse>(body, version));
   for (const auto& topic : response.responses) {
@@ -300,9 +304,10 @@ Result<> redact_enveloped_response(Bytes& frame, ApiKey key, int16_t version) {
   return {};
 }
 
-constexpr uint8_t no_header_byte = 0xFF;  // zeros would read as a Produce request
+// Overwrites a bare SASL token. Zeros would look like a Produce request.
+constexpr uint8_t no_header_byte = 0xFF;
 
-// PLAIN has one token, and SCRAM two.
+// Returns how many bare tokens follow a SaslHandshake v0: one for PLAIN, and two for SCRAM.
 int bare_tokens_after(const RequestFrame& request) {
   if (request.header.api_key != static_cast<int16_t>(ApiKey::SaslHandshake) ||
       request.header.api_version != 0) {
@@ -311,7 +316,7 @@ int bare_tokens_after(const RequestFrame& request) {
   return kafka::text_of(request.body).contains("SCRAM") ? 2 : 1;
 }
 
-// The opposite of fill_holes().
+// Splits `whole` into the response's frame and its holes. This reverses fill_holes().
 void cut_holes(Entry& response, std::string_view whole) {
   response.frame.clear();
   size_t next = 0;

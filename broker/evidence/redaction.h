@@ -8,9 +8,9 @@
 //   HMACs                                             the four requests for delegation tokens
 //   metadata records with any of these; snapshots     Fetch, FetchSnapshot
 //
-// A field becomes "[hidden]", also inside an Envelope. Records become zeros. So does a frame that
-// could hold a credential, if it cannot be decoded or is longer than whole_bytes_max. Records of
-// other topics stay as they are.
+// A secret field is replaced with "[hidden]", also inside an Envelope. Secret records are replaced
+// with zeros. A frame that could hold a credential is zeroed entirely if it cannot be decoded or is
+// longer than whole_bytes_max. Records of other topics stay unchanged.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,7 @@ namespace kafka::evidence {
 
 class Redaction {
  public:
-  // A response that may hold a credential.
+  // Describes an expected response that may hold a credential.
   struct Awaited {
     ApiKey key{};
     int16_t version = 0;
@@ -35,15 +35,17 @@ class Redaction {
     bool is_bare_token = false;
   };
 
-  // The frame to record instead; nothing if `frame` has no credential.
+  // Returns the redacted frame to record, or nullopt if `frame` has no credential.
   std::optional<Bytes> on_request(uint64_t connection, uint64_t sequence,
                                   std::span<const uint8_t> frame);
   void on_response(Entry& response);
   void on_close(uint64_t connection);
 
  private:
-  std::map<std::pair<uint64_t, uint64_t>, Awaited> awaited_;  // by connection and sequence
-  std::map<uint64_t, int> bare_tokens_;  // by connection: how many are still to come
+  // The key is the request's connection id and sequence number.
+  std::map<std::pair<uint64_t, uint64_t>, Awaited> awaited_;
+  // For each connection, the number of SASL tokens without a header that are still expected.
+  std::map<uint64_t, int> bare_tokens_;
 };
 
 }  // namespace kafka::evidence

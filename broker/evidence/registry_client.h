@@ -1,6 +1,6 @@
-// The client id of the schema registry that a run or a test gets beside its brokers. It belongs to
-// the stage, as the brokers do: no fault counts or meets its requests. A graded program that takes
-// this id fails its lab's last rule.
+// The client id of the schema registry that starts with the brokers of a run or a test. Like the
+// brokers, the registry is infrastructure, so faults neither count nor affect its requests. A
+// graded program that uses this id fails its lab's last rule.
 #pragma once
 
 #include <string_view>

@@ -40,7 +40,8 @@ std::optional<Rejection> ProgramFaults::Tries::reject(const Fault& fault, int64_
   return Rejection{.fault = &fault, .is_retry = count++ > 0};
 }
 
-// What cannot be read has no values: the handler refuses it.
+// Returns a Produce request's batches. An unreadable batch has no values, and the handler refuses
+// it.
 std::vector<ProgramFaults::Batch> ProgramFaults::batches_in(const RequestFrame& request) const {
   const auto produce = request_as<ProduceRequest>(request);
   std::vector<Batch> batches;
@@ -91,7 +92,8 @@ std::optional<Rejection> ProgramFaults::reject_batch(const Fault& fault, int64_t
   }
   for (int64_t requests = 1; const auto& [rank, batch] : in_listed_order) {
     if (tries.count == 0) {
-      // The loss of a copy would not show. Only a plan with `reject` knows the handled values.
+      // Skip a batch whose values are all stored already, because its loss would be invisible. Only
+      // a plan with `reject` tracks the stored values.
       const auto is_handled = [&, &topic = batch->topic](const auto& value) {
         return !value.second && handled_.contains({topic, value.first});
       };

@@ -1,4 +1,4 @@
-// The words and numbers of an event's line (state.h): how they are written, and how they are read.
+// Writes and reads the words and numbers in an event's line (state.h).
 #pragma once
 
 #include <fmt/format.h>
@@ -30,7 +30,7 @@ inline bool is_plain(char byte) {
          (byte >= 'A' && byte <= 'Z') || byte == '-' || byte == '_' || byte == '.';
 }
 
-// As one word, whatever is in it.
+// Appends any text as one word, with special bytes percent-encoded.
 inline void put_word(std::string& out, std::string_view text) {
   for (const char byte : text) {
     if (is_plain(byte)) {
@@ -41,7 +41,7 @@ inline void put_word(std::string& out, std::string_view text) {
   }
 }
 
-// A line, taken from the front.
+// StateLine: a cursor that consumes a line from the front.
 class StateLine {
  public:
   explicit StateLine(std::string_view line) : rest_(line) {}
@@ -51,7 +51,7 @@ class StateLine {
     rest_.remove_prefix(found ? words.size() : 0);
     return found;
   }
-  // The number after these words.
+  // Consumes `words`, and then parses the number after them.
   template <std::integral T>
   bool take(std::string_view words, T& number) {
     if (!take(words)) {
@@ -62,7 +62,7 @@ class StateLine {
     rest_ = {behind, end};
     return problem == std::errc{};
   }
-  // What put_word() wrote.
+  // Parses a word that put_word() wrote.
   bool take_word(std::string& word) {
     while (!rest_.empty() && (is_plain(rest_.front()) || rest_.front() == '%')) {
       if (rest_.front() != '%') {
@@ -80,7 +80,7 @@ class StateLine {
     }
     return true;
   }
-  // Other words may follow `between`: then the numbers end before it.
+  // Parses numbers separated by `between`. It stops before a separator that no number follows.
   template <std::integral T>
   bool take(std::vector<T>& numbers, std::string_view between) {
     do {

@@ -1,5 +1,5 @@
-// A client that speaks TLS to a plaintext listener, or plaintext to a TLS listener, never gets to a
-// request. A recording has the client's first byte in the place of one.
+// A client that speaks TLS to a plaintext listener, or plaintext to a TLS listener, never completes
+// a request. The recording holds the client's first byte instead of a request.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 namespace kafka::evidence {
 
 struct WrongProtocol {
-  std::string_view reason;  // a part of the reason for which the broker closes the connection
+  std::string_view reason;  // A part of the message with which the broker closes the connection.
   uint8_t first_byte;
 };
 
