@@ -1,4 +1,4 @@
-# Each room links only those before it.
+# Each folder ("room") is a library that links only the libraries before it in this list.
 foreach(room base config core zookeeper evidence credentials io node client tools)
   add_subdirectory(${room})
 endforeach()

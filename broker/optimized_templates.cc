@@ -14,7 +14,7 @@ template class std::basic_string<char>;
 template class std::basic_string_view<char>;
 template class std::vector<uint8_t>;
 
-// A commit runs these for each of its partitions.
+// An offset commit runs these templates for each of its partitions.
 template class std::vector<kafka::OffsetCommitRequest::OffsetCommitRequestPartition>;
 template class std::vector<kafka::OffsetCommitResponse::OffsetCommitResponsePartition>;
 template auto kafka::OffsetStore::Partitions::lower_bound(const int32_t&) -> iterator;

@@ -11,7 +11,7 @@ namespace kafka {
 
 std::string to_base64(std::span<const uint8_t> bytes);
 
-// nullopt if the text is not base64.
+// Returns the decoded bytes, or nullopt if the text is not base64.
 std::optional<std::string> from_base64(std::string_view text);
 
 }  // namespace kafka

@@ -30,7 +30,7 @@ struct ErrorCodeCollector {
       }
     }
   }
-  // No tagged field tells how a request ended.
+  // Tagged fields are skipped, because none of them holds a request's error code.
   void tagged(const auto&... /*field*/) {}
 };
 

@@ -23,12 +23,13 @@ uint32_t load_little_endian(std::span<const uint8_t> bytes) {
          uint32_t{bytes[3]} << 24U;
 }
 
-// A member from one bit on: the 1 to 8 bits that are left of a byte, and the bytes after it.
+// The rest of a gzip member from a given bit: the last 1 to 8 bits of one byte, and the bytes after
+// it.
 struct BitsFrom {
   BitsFrom(std::span<const uint8_t> member, size_t bit)
       : first(member[bit / 8] >> (bit % 8)),
         first_count(static_cast<int>(8 - (bit % 8))),
-        rest(const_cast<uint8_t*>(member.data()) + (bit / 8) + 1),  // both libraries only read
+        rest(const_cast<uint8_t*>(member.data()) + (bit / 8) + 1),  // Neither library writes to it.
         rest_bytes(static_cast<uint32_t>(member.size() - (bit / 8) - 1)) {}
 
   bool is_last_block() const { return (first & 1) != 0; }
@@ -41,7 +42,7 @@ struct BitsFrom {
 };
 
 bool zlib_accepts_header(const BitsFrom& block) {
-  constexpr int at_end_of_header = 256;  // a bit of data_type
+  constexpr int at_end_of_header = 256;  // zlib sets this bit of data_type after a block's header.
   z_stream stream = {};
   if (inflateInit2(&stream, -MAX_WBITS) != Z_OK) {
     throw std::bad_alloc();
@@ -64,7 +65,7 @@ std::optional<size_t> unpack_block(const BitsFrom& block, std::span<uint8_t> out
   const auto state = std::make_unique_for_overwrite<inflate_state>();
   isal_inflate_init(state.get());
   isal_inflate_set_dict(state.get(), output.data(), static_cast<uint32_t>(filled));
-  state->read_in = block.first | 1;  // as the last block, so that ISA-L stops after it
+  state->read_in = block.first | 1;  // Mark the block as the last, so that ISA-L stops after it.
   state->read_in_length = block.first_count;
   state->next_in = block.rest;
   state->avail_in = block.rest_bytes;
@@ -73,7 +74,8 @@ std::optional<size_t> unpack_block(const BitsFrom& block, std::span<uint8_t> out
   if (isal_inflate(state.get()) != ISAL_DECOMP_OK || state->block_state != ISAL_BLOCK_FINISH) {
     return std::nullopt;
   }
-  // From 2.32.1 on, ISA-L forgets the bits that it has read ahead, and so where the next block starts.
+  // From version 2.32.1 on, ISA-L discards the bits that it has read ahead. The next block's start
+  // is then unknown, so zlib must take over.
   const bool ends_with_a_byte = block.is_last_block() || block.is_stored();
   if (state->read_in_length == 0 && !ends_with_a_byte) {
     return std::nullopt;
@@ -82,7 +84,8 @@ std::optional<size_t> unpack_block(const BitsFrom& block, std::span<uint8_t> out
   return (size_t{state->avail_in} * 8) + static_cast<size_t>(state->read_in_length);
 }
 
-// Whether the blocks fill `output`, and only the trailer follows them.
+// Unpacks all blocks. Returns whether they fill `output` exactly, and only the trailer follows
+// them.
 bool unpack_blocks(std::span<const uint8_t> member, std::span<uint8_t> output) {
   size_t bit = gzip_header_bytes * 8;
   size_t filled = 0;

@@ -7,8 +7,9 @@
 // a log. ISA-L alone would let some pass: it accepts incomplete Huffman codes. (libdeflate accepts
 // other defects.) So zlib checks the codes of each block before ISA-L unpacks that block.
 //
-// Invariant: the shortcut accepts only what zlib accepts, and with the same bytes. It refuses
-// nothing: several members, header fields, large output and all errors are left to zlib.
+// Invariant: the shortcut accepts only what zlib accepts, and yields the same bytes. It never
+// reports an error: several members, header fields, large output and all invalid input are left to
+// zlib.
 #pragma once
 
 #include <cstddef>
@@ -20,8 +21,8 @@
 
 namespace kafka {
 
-// The unpacked bytes, at the front of `buffer`, which grows to at most `max_output`.
-// nullopt: zlib has to read `input`.
+// Returns the unpacked bytes, at the front of `buffer`, which grows to at most `max_output`.
+// Returns nullopt if zlib has to read `input` instead.
 [[nodiscard]] std::optional<std::span<const uint8_t>> gunzip_by_shortcut(
     std::span<const uint8_t> input, size_t max_output, Bytes& buffer);
 

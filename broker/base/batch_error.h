@@ -1,4 +1,5 @@
-// BatchError: the error of one batch of a Produce request, which is named by its place in the request.
+// BatchError: the error of one batch of a Produce request. Two indexes into the request identify
+// the batch.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +11,7 @@ namespace kafka {
 struct BatchError {
   size_t topic_index = 0;
   size_t partition_index = 0;
-  ErrorCode error = ErrorCode::None;  // None: no batch has one
+  ErrorCode error = ErrorCode::None;  // None means that no batch has an error.
 };
 
 }  // namespace kafka

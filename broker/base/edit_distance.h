@@ -1,4 +1,4 @@
-// For messages that suggest the name that was meant.
+// The edit distance, with which an error message suggests the name that the user probably meant.
 #pragma once
 
 #include <algorithm>
@@ -9,7 +9,7 @@
 
 namespace kafka {
 
-// Levenshtein's distance.
+// Returns the Levenshtein distance between two strings.
 inline size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<size_t> row(b.size() + 1);
   std::iota(row.begin(), row.end(), size_t{0});

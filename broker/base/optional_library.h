@@ -20,10 +20,10 @@ class OptionalLibrary {
                                  ::dlerror(), debian_package)) {}
 
   bool is_loaded() const { return handle_ != nullptr; }
-  // The dynamic linker's reason and the next step, without a final period.
+  // Returns why loading failed and what to install, without a final period.
   const std::string& error() const { return error_; }
 
-  // Null if the library is not loaded.
+  // Returns the symbol's address, or null if the library is not loaded.
   template <class Symbol>
   Symbol* find(const char* name) const {
     return is_loaded() ? reinterpret_cast<Symbol*>(::dlsym(handle_, name)) : nullptr;

@@ -21,14 +21,16 @@ enum class TextEncoding : uint8_t { Utf8, Utf16Le, Utf16Be };
 struct TextFormat {
   TextEncoding encoding = TextEncoding::Utf8;
   bool has_byte_order_mark = false;
-  std::string_view line_end = "\n";  // the file's first one: "\n", "\r\n" or "\r"
+  std::string_view line_end = "\n";  // The first line end in the file: "\n", "\r\n" or "\r".
 
   friend bool operator==(const TextFormat&, const TextFormat&) = default;
 };
 
 struct UserText {
-  std::string text;      // for readers: every line ends with LF, and none begins with a mark
-  std::string verbatim;  // for editors: what follows the first mark, with the file's own line ends
+  // The text for parsers: every line ends with LF, and byte order marks are removed.
+  std::string text;
+  // The text for editing: all that follows the first byte order mark, with the original line ends.
+  std::string verbatim;
   TextFormat format;
 };
 
@@ -51,7 +53,8 @@ inline bool is_utf32(std::string_view bytes) {
           (bytes[0] == 0) != (bytes[3] == 0));
 }
 
-// Without a mark, UTF-16 shows in the first character: every format read here begins with ASCII.
+// Detects the encoding. Without a byte order mark, a zero byte in the first character indicates
+// UTF-16, because every format read here begins with ASCII.
 inline TextFormat encoding_of(std::string_view bytes) {
   if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) {
     return {bytes[0] == '\xFF' ? TextEncoding::Utf16Le : TextEncoding::Utf16Be, true};
@@ -71,7 +74,8 @@ inline void append_utf8(std::string& text, uint32_t point) {
   }
 }
 
-// `echo a=b >> FILE` adds a line of ASCII to a file in UTF-16. It would decode as Chinese.
+// Detects an ASCII line that `echo a=b >> FILE` has appended to a UTF-16 file. Such a line would
+// decode as Chinese characters.
 inline bool ends_with_ascii_line(std::string_view bytes) {
   constexpr size_t line_bytes_min = 4;
   const std::string_view tail = bytes.substr(bytes.rfind('\0') + 1);
@@ -115,7 +119,8 @@ inline std::string_view first_line_end(std::string_view text) {
   return text.substr(at).starts_with("\r\n") ? "\r\n" : "\r";
 }
 
-// A mark inside the text is left from joining two files.
+// Converts line ends to LF, and removes the byte order marks that joining two files leaves at the
+// start of a line.
 inline std::string normalized(std::string_view verbatim) {
   std::string text;
   while (!verbatim.empty()) {
@@ -158,8 +163,8 @@ inline std::string normalized(std::string_view verbatim) {
   return decoded;
 }
 
-// The bytes of `text` in that encoding, with its mark. Line ends stay as they are in `text`: end a
-// new line with format.line_end.
+// Encodes `text` in the given format, with a byte order mark if the format has one. Line ends are
+// not converted, so the caller must end new lines with format.line_end.
 [[nodiscard]] inline std::string encode_user_text(std::string_view text, const TextFormat& format) {
   std::string marked(format.has_byte_order_mark ? user_text_detail::utf8_mark : "");
   marked += text;

@@ -1,4 +1,4 @@
-// Where a reader of settings and files says what works, but may not be what its user meant.
+// Warn: the callback with which a parser reports a setting that is valid, but may be a mistake.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
-// host.name, port, advertised.host.name and advertised.port: what Kafka had before listeners, and
-// read until 3.0. Pure.
+// The settings host.name, port, advertised.host.name and advertised.port. They predate `listeners`,
+// and Apache Kafka read them until 3.0. Pure.
 #pragma once
 
 #include <string>
@@ -15,7 +15,8 @@ inline bool is_host_or_port(std::string_view name) {
          name == "advertised.port";
 }
 
-// The `listeners` and `advertised.listeners` that those four stand for, if any of them is set.
+// Returns the `listeners` and `advertised.listeners` that the old host and port settings stand for.
+// The result is empty if none of those is set.
 inline ConfigMap listeners_of_host_and_port(const ConfigMap& properties) {
   const auto value = [&](std::string_view name, const std::string& otherwise = {}) {
     const auto found = properties.find(name);

@@ -4,7 +4,7 @@
 
 namespace kafka {
 
-// A refusal comes first: it may name one row of a family that is without meaning.
+// A refusal takes precedence, because it may name one setting of a family that has no effect.
 ConfigSupport support_of(const ConfigDef& def) {
   if (refusal_reason(def.name)) {
     return ConfigSupport::Refused;

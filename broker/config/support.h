@@ -1,4 +1,5 @@
-// What this broker does with each row of the tables.
+// How this broker treats each of Apache Kafka's settings. A setting is a row of the ConfigDef
+// tables.
 //
 //   honored           it has the effect that it has in Apache Kafka
 //   without meaning   it is accepted and described, and there is nothing here that it could change
@@ -21,10 +22,11 @@ enum class ConfigSupport : uint8_t { Honored, WithoutMeaning, Refused };
 
 ConfigSupport support_of(const ConfigDef& def);
 
-// What DescribeConfigs says about a row: its text and, unless it is honored, why it is not.
+// Returns a setting's documentation for DescribeConfigs, with the reason if it is not honored.
 std::string documentation_of(const ConfigDef& def);
 
-// The end of a sentence; nullopt for a row of another kind.
+// These return why a setting has no effect or is refused, as a clause that follows a colon. They
+// return nullopt for other settings.
 std::optional<std::string_view> no_effect_reason(std::string_view name);
 std::optional<std::string_view> refusal_reason(std::string_view name);
 

@@ -1,5 +1,5 @@
-// The rows that this broker accepts and does not read, each with the reason. Apache Kafka ignores
-// the rows of a feature that is switched off, too: remote.* without tiered storage, for example.
+// The settings that this broker accepts but does not use, each with the reason. Apache Kafka also
+// ignores the settings of a disabled feature, such as remote.* without tiered storage.
 #include <algorithm>
 
 #include "broker/config/support.h"
@@ -8,7 +8,7 @@ namespace kafka {
 namespace {
 
 struct WithoutMeaning {
-  std::string_view names;  // separated by ", "; a * at the end stands for any rest
+  std::string_view names;  // Names separated by ", ". A final * matches any suffix.
   std::string_view why;
 };
 

@@ -1,4 +1,4 @@
-# From settings to stores, logins and tokens: for a node and for the client alike.
+# Loads key stores, logins and tokens from settings, for both nodes and clients.
 add_room(kafka_credentials)
 target_link_libraries(kafka_credentials PUBLIC kafka_core Threads::Threads
                       PRIVATE PkgConfig::RE2 OpenSSL::SSL)

@@ -74,7 +74,8 @@ class Transfer {
   void set_request() {
     constexpr long redirects_max = 20;
     set(CURLOPT_URL, call_.url.c_str());
-    set(CURLOPT_DEFAULT_PROTOCOL, "https");  // so a URL without a scheme is refused
+    // A URL without a scheme becomes https, which the next option refuses for a call without TLS.
+    set(CURLOPT_DEFAULT_PROTOCOL, "https");
     set(CURLOPT_PROTOCOLS_STR, call_.tls ? "https" : "http");
     set(CURLOPT_FOLLOWLOCATION, 1L);
     set(CURLOPT_MAXREDIRS, redirects_max);
@@ -114,7 +115,8 @@ class Transfer {
         });
   }
 
-  // They go as PEM text, because libcurl may use another copy of OpenSSL than this program.
+  // Passes the certificates and the key as PEM text, because libcurl may use another copy of
+  // OpenSSL than this program.
   void set_stores() {
     const std::unique_ptr<BIO, decltype(&BIO_vfree)> pem(BIO_new(BIO_s_mem()), BIO_vfree);
     const auto set_written = [&](CURLoption option) {
@@ -189,7 +191,7 @@ class Transfer {
                         "-Djavax.net.ssl.trustStore",
                         error_.data(), call_.trust_setting));
       case CURLE_COULDNT_CONNECT: {
-        long number = 0;  // libcurl's own text leaves out the reason
+        long number = 0;  // The errno, which libcurl's own message leaves out.
         curl_.getinfo(handle_.get(), CURLINFO_OS_ERRNO, &number);
         return fail(ErrorCode::NetworkException,
                     number == 0 ? error_.data()
@@ -211,7 +213,8 @@ class Transfer {
   const HttpCall& call_;
   std::stop_token stop_;
   bool has_all_options_ = true;
-  Clock::time_point deadline_ = Clock::time_point::max();  // set once it is connected
+  // The deadline for the response, set when the connection is established.
+  Clock::time_point deadline_ = Clock::time_point::max();
   std::string body_;
   std::array<char, CURL_ERROR_SIZE> error_{};
   std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle_;

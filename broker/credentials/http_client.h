@@ -1,4 +1,5 @@
-// One request by HTTP or HTTPS, with libcurl. It blocks, so it is not for the core thread.
+// Sends one HTTP or HTTPS request with libcurl. The call blocks, so the core thread must not make
+// it.
 //
 // As in Java, it follows redirects that keep the scheme, and ignores proxy variables. Only the URL's
 // own host and port get the Authorization header.
@@ -17,15 +18,16 @@ namespace kafka {
 
 struct HttpCall {
   std::string url;
-  std::string authorization;  // the header's value, if any
-  std::string body;           // to POST; empty: GET
+  std::string authorization;  // The Authorization header's value, or empty for none.
+  std::string body;           // The body of a POST. With an empty body, the request is a GET.
   std::string content_type;
-  std::shared_ptr<ssl_ctx_st> tls;  // for https: versions, cipher suites and the client's key
+  // For https: the TLS versions, the cipher suites and the client's key.
+  std::shared_ptr<ssl_ctx_st> tls;
   TrustedCertificates trusted;
-  std::string trust_setting;  // where the user names a trust store, for an error
+  std::string trust_setting;  // The name of the trust store's setting, for error messages.
   size_t response_bytes_max = size_t{1} << 20U;
   int64_t connect_timeout_ms = 0;
-  int64_t read_timeout_ms = 0;  // for the whole answer
+  int64_t read_timeout_ms = 0;  // The time limit for the whole response.
 };
 
 struct HttpAnswer {
@@ -36,8 +38,8 @@ struct HttpAnswer {
 // For an https URL, sets the call's TLS context and trust from these ssl.* settings.
 Result<> configure_tls(HttpCall& call, const Settings& settings);
 
-// The error is the end of a sentence: NETWORK_EXCEPTION if another try may succeed.
-// The thread must block or ignore SIGPIPE.
+// Sends the request. An error's message is a clause, and its code is NETWORK_EXCEPTION if a retry
+// may succeed. The calling thread must block or ignore SIGPIPE.
 Result<HttpAnswer> call_http(const HttpCall& call, const std::stop_token& stop);
 
 }  // namespace kafka

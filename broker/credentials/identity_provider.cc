@@ -72,13 +72,13 @@ Result<HttpCall> call_to(const std::string& url, const Settings& module) {
   return call;
 }
 
-// Empty if it is missing, or no text.
+// Returns a string member of the object, or an empty string if it is missing or not a string.
 std::string text_in(const nlohmann::json& object, const char* name) {
   const auto found = object.find(name);
   return found != object.end() && found->is_string() ? found->get<std::string>() : "";
 }
 
-// The provider's own fault is worth another try; a refusal is not.
+// Returns the body of a successful response. Server errors, 408 and 429 are retriable.
 Result<std::string> body_of(const HttpCall& call, const std::stop_token& stop) {
   HttpAnswer answer = TRY(call_http(call, stop));
   if (answer.status == 200 || answer.status == 201) {
@@ -92,7 +92,8 @@ Result<std::string> body_of(const HttpCall& call, const std::stop_token& stop) {
                                            shortened(cause, quoted_bytes_max)))));
 }
 
-// `read` takes the answer's body.
+// Builds a Refresher's fetch function, which makes the call and passes the response's body to
+// `read`.
 Refresher::Fetch fetch_of(std::string_view name, HttpCall call,
                           std::function<Result<Refresher::Fetched>(const std::string&)> read) {
   return [name, call = std::move(call), read = std::move(read)](const std::stop_token& stop) {
@@ -105,7 +106,7 @@ Refresher::Fetch fetch_of(std::string_view name, HttpCall call,
   };
 }
 
-// Parses them only after a change.
+// KeyCache: parses the provider's keys again only when their text has changed.
 class KeyCache {
  public:
   Result<std::vector<JsonWebKey>> keys_in(std::string text) {
@@ -136,7 +137,8 @@ std::string form_encoded(std::string_view text) {
   return encoded;
 }
 
-// The grant "client credentials" of RFC 6749, 4.4. A setting wins over its older JAAS option.
+// Builds the request for the "client credentials" grant (RFC 6749, section 4.4). A setting
+// overrides its older JAAS option.
 Result<HttpCall> token_call(const std::string& url, const Settings& settings,
                             const Settings& module) {
   const bool encodes = to_bool(settings.text("sasl.oauthbearer.header.urlencode"));
@@ -166,7 +168,7 @@ Result<HttpCall> token_call(const std::string& url, const Settings& settings,
   return call;
 }
 
-// It is due after that share of its life.
+// Extracts the token from a response. Its refresh is due after `share` of its remaining lifetime.
 Result<Refresher::Fetched> token_in(const std::string& body, double share) {
   const auto json = nlohmann::json::parse(body, nullptr, false);
   const std::string token(

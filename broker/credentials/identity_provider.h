@@ -1,10 +1,10 @@
-// IdentityProviders: where the keys and tokens of OAUTHBEARER come from. A URL must stand in the
-// system property org.apache.kafka.sasl.oauthbearer.allowed.urls, as for Apache Kafka.
+// IdentityProviders: the sources of OAUTHBEARER's keys and tokens. As in Apache Kafka, each URL
+// must be listed in the system property org.apache.kafka.sasl.oauthbearer.allowed.urls.
 //
 //   file:           read at each login
 //   http:, https:   fetched by a Refresher, so no login waits for it
 //
-// `options` are those of the JAAS module. Its ssl.* options say whom https trusts.
+// `options` are the JAAS module's options. Their ssl.* entries configure the trust for https.
 #pragma once
 
 #include <functional>
@@ -29,14 +29,15 @@ class IdentityProviders {
   // Fills `rules.keys` and `rules.on_unknown_key`.
   Result<> open_keys(const Settings& settings, const JaasOptions& options, BearerRules& rules);
 
-  // `handler` is sasl.login.callback.handler.class. Without one, tokens are unsigned and are made
-  // from the options.
+  // Prepares a client's login. `handler` is sasl.login.callback.handler.class. Without a handler,
+  // tokens are unsigned and are built from the options.
   Result<SaslClient::Login> open_login(const std::string& handler, const Settings& settings,
                                        const JaasOptions& options);
 
-  // Until then, opening waits for a first answer and fails without one. Afterwards it never waits.
+  // Before this call, open_keys() and open_login() wait for the provider's first response, and fail
+  // without one. After it, they never wait.
   void end_waiting() { may_wait_ = false; }
-  // Ends the requests that no settings use any more, such as those with a replaced secret.
+  // Stops the refreshers that no settings use any more, such as those with a replaced secret.
   void stop_unused() {
     std::erase_if(refreshers_, [](const auto& entry) { return entry.second.use_count() == 1; });
   }
@@ -48,7 +49,8 @@ class IdentityProviders {
   Result<std::shared_ptr<Refresher>> refresher(
       const std::string& request, const std::function<std::shared_ptr<Refresher>()>& make);
 
-  std::map<std::string, std::shared_ptr<Refresher>> refreshers_;  // one for each kind of request
+  // One refresher for each distinct HTTP request.
+  std::map<std::string, std::shared_ptr<Refresher>> refreshers_;
   bool may_wait_ = true;
 };
 

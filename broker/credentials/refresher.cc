@@ -8,7 +8,8 @@
 namespace kafka {
 namespace {
 
-constexpr int64_t pause_ms_max = int64_t{365} * 24 * 3600 * 1000;  // a clock can add it
+// Pauses are capped at a year, so that adding one to a clock cannot overflow.
+constexpr int64_t pause_ms_max = int64_t{365} * 24 * 3600 * 1000;
 
 }  // namespace
 

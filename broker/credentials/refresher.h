@@ -1,7 +1,7 @@
-// Refresher: a text that its own thread fetches at once, and again whenever it is due.
+// Refresher: holds a text that a background thread fetches at once, and again whenever it is due.
 //
-// A fetch that fails with NETWORK_EXCEPTION is tried again, with pauses that double. If that does
-// not help, the last good text stays. Any thread may ask.
+// A fetch that fails with NETWORK_EXCEPTION is retried with exponential backoff. If all retries
+// fail, the last good text stays in use. The class is thread-safe.
 #pragma once
 
 #include <condition_variable>
@@ -19,7 +19,8 @@ namespace kafka {
 
 class Refresher {
  public:
-  // Strangers can cause a refresh, and a provider may hand out tokens that have expired.
+  // The shortest time between refreshes. It is needed because unauthenticated clients can trigger a
+  // refresh, and a provider may issue tokens that have already expired.
   static constexpr int64_t interval_ms_min = 1000;
 
   struct Fetched {
@@ -29,12 +30,13 @@ class Refresher {
   using Fetch = std::function<Result<Fetched>(const std::stop_token&)>;
   struct Backoff {
     int64_t first_ms = 0;
-    int64_t total_ms = 0;  // then it gives up, and begins anew after as long
+    // Retries stop after this time, and start again after an equally long pause.
+    int64_t total_ms = 0;
   };
 
   Refresher(Fetch fetch, Backoff backoff, Warn warn);
 
-  // Never waits.
+  // Returns the latest text, without waiting for a fetch.
   Result<std::string> text() const;
   void await_first_fetch() const;
   void refresh_soon();
@@ -47,12 +49,12 @@ class Refresher {
   Fetch fetch_;
   Backoff backoff_;
   Warn warn_;
-  mutable std::mutex mutex_;  // for the three below
+  mutable std::mutex mutex_;  // Guards text_, has_tried_ and is_wanted_.
   Result<std::string> text_;
   bool has_tried_ = false;
   bool is_wanted_ = false;
   mutable std::condition_variable_any changed_;
-  std::jthread thread_;  // last: it uses all others
+  std::jthread thread_;  // Declared last, because the thread uses all other members.
 };
 
 }  // namespace kafka

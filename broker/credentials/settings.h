@@ -14,13 +14,13 @@ namespace kafka {
 
 struct Settings {
   std::function<std::optional<std::string>(std::string_view name)> find;
-  Warn warn;  // may be copied, and called on another thread
+  Warn warn;  // This callback may be copied, and called on another thread.
 
-  // Empty if it is not set.
+  // Returns a setting's value, or an empty string if it is not set.
   std::string text(std::string_view name) const { return find(name).value_or(""); }
 };
 
-// Whether the value of a sasl.*.class asks for nothing but what Apache Kafka does without it.
+// Whether the value of a sasl.*.class setting is empty or names one of Apache Kafka's defaults.
 inline bool is_default_sasl_class(std::string_view value) {
   constexpr std::string_view package = "org.apache.kafka.common.security.";
   constexpr auto classes = std::to_array<std::string_view>(

@@ -15,8 +15,8 @@
 namespace kafka {
 namespace {
 
-// A later one wins. Java reads the ones with its name, and heeds quotes in them; the others are
-// split into words by a shell.
+// The variables that can set system properties. A later one overrides an earlier one. Java parses
+// quotes in those with JAVA_ in their name. A shell splits the others at white space.
 constexpr std::array option_variables = {
     "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "KAFKA_HEAP_OPTS",  "KAFKA_JVM_PERFORMANCE_OPTS",
     "KAFKA_GC_LOG_OPTS", "KAFKA_JMX_OPTS",   "KAFKA_LOG4J_OPTS", "KAFKA_OPTS",
@@ -28,7 +28,8 @@ std::string variable(const char* name) {
 }
 
 SystemProperties system_properties() {
-  std::error_code no_folder;  // it is then empty, which no use accepts
+  // After an error, user.dir is empty, and a JAAS value that uses it is refused.
+  std::error_code no_folder;
   SystemProperties properties = {{"file.separator", "/"},
                                  {"java.io.tmpdir", "/tmp"},
                                  {"path.separator", ":"},
@@ -64,7 +65,7 @@ std::string without_file_scheme(std::string_view url) {
   return std::string(url.starts_with(scheme) ? url.substr(scheme.size()) : url);
 }
 
-// A second = tells Java to read no other file.
+// In -DNAME==PATH, the second = tells Java to read no other file. It is not part of the path.
 std::string jaas_file_path() {
   const std::string named = system_property(jaas_file_property);
   return without_file_scheme(named.substr(named.starts_with('=') ? 1 : 0));

@@ -1,5 +1,5 @@
-// What -DNAME=VALUE tells a JVM, from the variables that Java and Kafka's scripts read, and the JAAS
-// file that is named there.
+// Reads Java's system properties (-DNAME=VALUE) from the environment variables that Java and
+// Kafka's scripts use, and reads the JAAS file that they name.
 #pragma once
 
 #include <string>
@@ -13,13 +13,13 @@ namespace kafka {
 
 inline constexpr std::string_view jaas_file_property = "java.security.auth.login.config";
 
-// Empty if it is not set.
+// Returns a system property's value, or an empty string if it is not set.
 std::string system_property(std::string_view name);
 
-// file:/a and file:///a are /a. Anything else stays as it is.
+// Converts file:/a and file:///a to /a. Any other text stays unchanged.
 std::string without_file_scheme(std::string_view url);
 
-// Empty: none is named.
+// Returns the JAAS file's path, or an empty string if none is configured.
 std::string jaas_file_path();
 
 Result<JaasSections> read_jaas_file(const std::string& path, const Warn& warn);

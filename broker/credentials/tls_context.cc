@@ -26,9 +26,9 @@ Result<T> as_setting(std::string_view name, Result<T> result) {
   return invalid_config(fmt::format("{} cannot be used: {}", name, result.error().message));
 }
 
-// A store's file, or its PEM text.
+// The source of a key store or trust store: either a file or PEM text.
 struct StoreSource {
-  std::string name;  // for messages
+  std::string name;  // How errors and warnings refer to the store.
   std::string path;
   std::string pem;
   StorePasswords passwords;
@@ -78,7 +78,7 @@ Result<> load_identity(ssl_ctx_st& context, const Settings& settings) {
   return as_setting(source.name, use_identities(context, std::move(store.identities)));
 }
 
-// Nothing: the system's authorities.
+// Returns the configured trust store, or nullopt if the system's certificate authorities apply.
 std::optional<StoreSource> trust_source(const Settings& settings, TlsSide side) {
   if (std::string pem = settings.text("ssl.truststore.certificates"); !pem.empty()) {
     const RE2 overlooked(R"(-BEGIN [^\r\n]*(-BEGIN ))", RE2::Latin1);

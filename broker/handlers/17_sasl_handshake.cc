@@ -1,5 +1,5 @@
-// SaslHandshake: node/security/authenticator.h answers the ones that begin a login. What comes here is
-// out of turn: the listener has no SASL, or the client is logged in.
+// SaslHandshake: node/security/authenticator.h handles the requests that begin a login. A request
+// that reaches this handler is unexpected: the listener has no SASL, or the client is logged in.
 //
 //   v1  tokens travel in SaslAuthenticate (KIP-152)
 #include "protocol/api/17_sasl_handshake.h"

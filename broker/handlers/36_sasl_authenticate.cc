@@ -1,5 +1,5 @@
-// SaslAuthenticate: node/security/authenticator.h answers the ones of a login. What comes here is out
-// of turn: the listener has no SASL, or the client is logged in.
+// SaslAuthenticate: node/security/authenticator.h handles the requests of a login. A request that
+// reaches this handler is unexpected: the listener has no SASL, or the client is logged in.
 //
 //   v1  the session's lifetime (KIP-368)    v2  flexible
 #include "protocol/api/36_sasl_authenticate.h"

@@ -1,6 +1,6 @@
 // The messages of AlterConfigs and IncrementalAlterConfigs, which have the same shape.
 //
-// A request may name 100,000 resources, so it is read and answered in turns (turns.h).
+// A request may name 100,000 resources, so the handler yields to other work between them (turns.h).
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace kafka {
 
-// Takes the configurations out of the resource: the answer needs only its type and name.
+// Moves the configurations out of the resource. The response needs only its type and name.
 template <class Resource>
 ConfigAlteration take_alteration(Resource& resource) {
   constexpr bool is_incremental = requires { resource.configs.front().config_operation; };
@@ -32,7 +32,7 @@ ConfigAlteration take_alteration(Resource& resource) {
   return alteration;
 }
 
-// One result for each resource that was asked for.
+// Sends the response. `results` has one entry for each resource in the request.
 template <class Response, class Message>
 Task answer_alterations(Node& node, ReplyTo to, Message message, std::vector<Result<>> results) {
   Response response;

@@ -1,5 +1,6 @@
-// error_response(): the answer to a request of which nothing is done. The error stands at the top if
-// the API has a field there, and at each entry of the request if it has fields there.
+// error_response(): builds the response to a request that is refused entirely. It sets the
+// top-level error if the API has one, and an error for each entry of the request if the API has
+// those.
 #pragma once
 
 #include <set>
@@ -62,7 +63,7 @@ void add_resources(const auto& resources, auto& results, const Error& error) {
 
 void fill(const auto& /*request*/, auto& /*response*/, const Error& /*error*/) {}
 
-// Only while topics have names; since v13 the error at the top is all.
+// Fetch v13 and later name topics by id. Their response carries only the top-level error.
 inline void fill(const FetchRequest& request, FetchResponse& response, const Error& error) {
   for (const auto& topic : request.topics) {
     if (topic.topic.empty()) {
@@ -351,7 +352,7 @@ inline void fill(const StreamsGroupDescribeRequest& request, StreamsGroupDescrib
             &StreamsGroupDescribeResponse::DescribedGroup::group_id, error);
 }
 
-// The five requests to a share coordinator.
+// Fills the response to any of the five requests that a share coordinator serves.
 void fill_share_state(const auto& request, auto& response, const Error& error) {
   const Error plain = explained({error.code});
   for (const auto& topic : request.topics) {
@@ -367,7 +368,8 @@ void fill_share_state(const auto& request, auto& response, const Error& error) {
 template <class Response, class Message>
 Response error_response(const Message& request, int16_t version, const Error& error) {
   Response response;
-  if (Response::key != ApiKey::ElectLeaders || version >= 1) {  // v0 has no field for it
+  // ElectLeaders v0 has no top-level error.
+  if (Response::key != ApiKey::ElectLeaders || version >= 1) {
     error_responses::set(response, error);
   }
   if constexpr (requires { response.results.front().topic_id, request.group_id; }) {

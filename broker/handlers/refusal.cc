@@ -29,7 +29,8 @@ void refuse_as(Node& node, const Request& request, const Error& error) {
   }
 }
 
-// The handler decodes the request once more; it is spared that without an authorizer.
+// Checks the request's transactional id and group. This decodes the request an extra time, but only
+// if an authorizer is configured.
 template <class Question>
 Result<> check_named_resources(const Access& access, const Request& request) {
   constexpr bool has_id = requires(Question message) { message.transactional_id; };
@@ -123,7 +124,7 @@ constexpr std::array refusable_apis{
     refusable<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>,
     refusable<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>,
     refusable<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>,
-    // Only a planned fault refuses these as a whole.
+    // Only a planned fault refuses the following APIs as a whole.
     refusable_by_fault<ListOffsetsRequest, ListOffsetsResponse>,
     refusable_by_fault<MetadataRequest, MetadataResponse>,
     refusable_by_fault<OffsetFetchRequest, OffsetFetchResponse>,
@@ -159,7 +160,7 @@ const Refusable* find_refusable(const Request& request) {
   return found != refusable_apis.end() ? found : nullptr;
 }
 
-// Apache Kafka words a denial in one of three ways, by API.
+// Gives a denial the message that Apache Kafka uses for this API. There are three forms.
 Error worded_denial(const ApiRights& rights, ErrorCode code) {
   switch (rights.key) {
     case ApiKey::DescribeClientQuotas:

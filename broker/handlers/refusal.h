@@ -8,12 +8,12 @@ namespace kafka {
 
 class Node;
 
-// Checks the rights that the whole request needs: on the cluster, on its transactional id, on its
-// group (core/security/api_rights.h). False: it has been answered.
+// Checks the permissions that the whole request needs on the cluster, its transactional id and its
+// group (core/security/api_rights.h). If it returns false, it has already sent the refusal.
 bool authorize_request(Node& node, const Request& request);
 
-// Answers with this error in every place that the API has for one. It knows all APIs but Produce,
-// whose connection it closes.
+// Responds with this error in every error field of the API. For Produce, it closes the connection
+// instead.
 void refuse_request(Node& node, const Request& request, const Error& error);
 
 }  // namespace kafka

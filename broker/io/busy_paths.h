@@ -1,9 +1,9 @@
 // Renaming and removing on a drive that refuses both while a file is open, as a Windows drive does.
 //
-// The core closes its Files first. But a response that a slow client has not read yet, an fsync on
-// the disk thread and a piece of compaction have descriptors of their own, and a client can take any
-// time. So after a refusal, these descriptors are closed for a second attempt. Each one is then
-// opened again under the same number, and its owner notices nothing.
+// The core closes its Files first. But an unsent response, an fsync on the disk thread and a step
+// of compaction have their own descriptors, and a slow client can hold one indefinitely. So after a
+// refusal, these descriptors are closed for a second attempt. Each one is then opened again under
+// the same number, and its owner notices nothing.
 //
 //   fd 17 -> /data/t-0/0.log      fd 17 -> an empty file in memory      fd 17 -> /data/t-0.x-delete/0.log
 //                                            rename()
@@ -11,7 +11,7 @@
 // A removed file cannot be opened again, so its descriptor keeps the empty file. A response that
 // still needed its bytes closes its connection, and the client fetches again.
 //
-// A drive that allows the first attempt never gets here.
+// If the first attempt succeeds, no descriptor is touched.
 #pragma once
 
 #include <fcntl.h>
@@ -40,7 +40,8 @@ inline std::shared_mutex& descriptors_mutex() {
   return mutex;
 }
 
-// A removed file that is still open can keep its directory from being empty.
+// Whether an errno may be caused by an open file. ENOTEMPTY counts, because a removed file that is
+// still open can keep its directory from being empty.
 inline bool may_mean_busy(int error) {
   return error == EACCES || error == EPERM || error == EBUSY || error == ENOTEMPTY;
 }
@@ -48,11 +49,11 @@ inline bool may_mean_busy(int error) {
 struct OpenPath {
   int fd = -1;
   int flags = 0;
-  std::string rest;  // of its path, after the path that changes
+  std::string rest;  // The part of the file's path after the path that is renamed or removed.
   bool is_removed = false;
 };
 
-// The descriptors of this process for `path`, and for what is below it.
+// Returns this process's descriptors for `path` and for the files below it.
 inline std::vector<OpenPath> descriptors_below(const std::string& path) {
   constexpr std::string_view removed_mark = " (deleted)";
   std::vector<OpenPath> found;
@@ -112,7 +113,8 @@ inline bool move_descriptor(int opened, int fd) {
   for (const OpenPath& open : closed) {
     if (!root.empty() && !open.is_removed &&
         !move_descriptor(::open((root + open.rest).c_str(), open.flags | O_CLOEXEC), open.fd)) {
-      error = EIO;  // an fsync of the empty file would promise too much, so the disk must fail
+      // Report a disk failure, because an fsync of the empty placeholder would falsely succeed.
+      error = EIO;
     }
   }
   return error;

@@ -1,4 +1,4 @@
-// Connection: what a lab's planned faults do to requests and answers (evidence/faults.h).
+// Connection: what a lab's planned faults do to requests and responses (evidence/faults.h).
 #include <utility>
 
 #include "broker/evidence/recorder.h"
@@ -7,7 +7,7 @@
 namespace kafka {
 namespace {
 
-// The whole frame two times, one after the other.
+// Returns two copies of the response's frame, one after the other.
 Writer repeated(const Writer& response) {
   Writer both;
   for (int i = 0; i < 2; ++i) {
@@ -24,7 +24,7 @@ Writer repeated(const Writer& response) {
 
 }  // namespace
 
-// A lab's planned fault takes the request; true if it is not to be handled.
+// Applies a planned fault to a request. Returns true if the broker must not handle the request.
 bool Connection::fault_at_request(uint64_t sequence, std::span<const uint8_t> frame) {
   using Do = FaultInjector::AtRequest::Do;
   FaultInjector::AtRequest fault = recorder_->faults()->at_request(info_.id, sequence, frame);
@@ -36,7 +36,7 @@ bool Connection::fault_at_request(uint64_t sequence, std::span<const uint8_t> fr
   return fault.what != Do::Handle;
 }
 
-// The same for an answer; true if it is not to be sent now.
+// Applies a planned fault to a response. Returns true if the response must not be sent now.
 bool Connection::fault_at_response(uint64_t sequence, Writer& response) {
   using Do = FaultInjector::AtResponse::Do;
   const FaultInjector::AtResponse fault =
@@ -52,7 +52,8 @@ bool Connection::fault_at_response(uint64_t sequence, Writer& response) {
   return fault.what != Do::Send;
 }
 
-// There is no recorder once the client has closed its side.
+// Sends a delayed response, unless the fault extends the delay. recorder_ is null once the client
+// has closed its side.
 void Connection::end_delay(uint64_t sequence, Writer&& response) {
   const int64_t more_ms =
       recorder_ != nullptr ? recorder_->faults()->at_end_of_delay(info_.id, sequence) : 0;

@@ -1,10 +1,10 @@
-// DescriptorBudget: the file descriptors of a process (ulimit -n), and who may keep how many.
+// DescriptorBudget: divides the process's file descriptors (ulimit -n) between sockets and files.
 //
 //   |  clients' sockets -->                        <-- files  |  reserve  |
 //
-// Sockets and files share one part. Files get half of the limit at most, and give way to sockets: a
-// cached descriptor is closed, and opened again at its next use. A descriptor that is lent to an
-// answer or an fsync cannot be closed, so nobody lends one unless make_room_for_files() succeeds.
+// Sockets and files share one pool. Files get at most half of the limit, and yield to sockets: a
+// cached descriptor is closed, and opened again at its next use. A descriptor that is lent to a
+// response or an fsync cannot be closed, so it is lent only if make_room_for_files() succeeds.
 //
 // No client can take the reserve. It is for what the node cannot do without: the metadata log and
 // any other file that is open for a moment, the listeners, and the connections between nodes.
@@ -22,7 +22,7 @@ namespace kafka {
 
 class DescriptorBudget {
  public:
-  // The reserve is an eighth of the limit, and this many if the limit allows it.
+  // The reserve is an eighth of the limit, but at least this many if the limit allows it.
   static constexpr size_t reserve_min = 64;
 
   explicit DescriptorBudget(size_t limit)
@@ -33,15 +33,16 @@ class DescriptorBudget {
   void on_file_opened() { ++files_; }
   void on_file_closed() { --files_; }
   void set_sockets(size_t count) { sockets_ = count; }
-  // `close_one` closes a cached descriptor; false if it keeps the rest.
+  // `close_one` closes one cached descriptor, and returns false if it can close no more.
   void set_cache(std::function<bool()> close_one) { close_cached_ = std::move(close_one); }
 
-  // Whether the files are within their share, once cached ones have been closed.
+  // Closes cached descriptors as needed, and returns whether the files then fit within their share.
   bool make_room_for_files() {
     const size_t share = std::min(limit_ / 2, shared_ - std::min(sockets_, shared_));
     return shrink_files_to(share) && share > 0;
   }
-  // For one more. Those `between_nodes` may use a quarter of the reserve, too.
+  // Makes room for one more socket, and returns whether it fits. Connections between nodes may also
+  // use a quarter of the reserve.
   bool make_room_for_socket(bool between_nodes) {
     const size_t room = shared_ + (between_nodes ? (limit_ - shared_) / 4 : 0);
     return sockets_ < room && shrink_files_to(room - sockets_ - 1);

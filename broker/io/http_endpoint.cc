@@ -117,7 +117,7 @@ class HttpEndpoint::Client : public ReadyHandler {
   std::unique_ptr<Watch> watch_;
   std::unique_ptr<Stream> stream_;
   TimerId deadline_;
-  std::string received_;  // and not parsed yet
+  std::string received_;  // The bytes that were received but not parsed yet.
   http::request_parser<http::empty_body> parser_;
   std::string head_;
   std::shared_ptr<const std::string> body_;
@@ -140,7 +140,8 @@ Result<int32_t> HttpEndpoint::listen(const ListenAddress& address) {
 }
 
 void HttpEndpoint::on_readable() {
-  constexpr int64_t retry_ms = 1000;  // after the process ran out of descriptors
+  // The pause after accept() fails, usually for lack of descriptors.
+  constexpr int64_t retry_ms = 1000;
   const int fd = loop_.network().accept(listener_->fd());
   if (fd < 0 && errno != EAGAIN && errno != EINTR && errno != ECONNABORTED) {
     log_error(socket_logger, "Cannot accept a client for {}: {}. Trying again in {} ms", page_.path,

@@ -1,7 +1,7 @@
-// HttpEndpoint: answers GET and HEAD of one path with one page of text, on the core thread.
+// HttpEndpoint: serves one page of text at one path for GET and HEAD, on the core thread.
 //
-// Each connection carries one request. Limits: `clients_max` connections, of which the oldest gives
-// way; `request_bytes_max` for a request; `client_ms_max` from a connection's start to its end.
+// Each connection carries one request of at most `request_bytes_max`, and lasts at most
+// `client_ms_max`. With `clients_max` connections open, a new one replaces the oldest.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,7 @@ class HttpEndpoint : public ReadyHandler {
   struct Page {
     std::string path;
     std::string content_type;
-    std::function<void(Send)> make;  // it sends the text now or in a later event
+    std::function<void(Send)> make;  // Builds the text and passes it to Send, now or later.
   };
 
   HttpEndpoint(EventLoop& loop, Timers& timers, const int64_t& now_ms, Page page);
@@ -35,7 +35,7 @@ class HttpEndpoint : public ReadyHandler {
   HttpEndpoint(const HttpEndpoint&) = delete;
   HttpEndpoint& operator=(const HttpEndpoint&) = delete;
 
-  // Returns the real port.
+  // Returns the port that was bound, which matters if port 0 was requested.
   Result<int32_t> listen(const ListenAddress& address);
 
   void on_readable() override;
@@ -50,7 +50,8 @@ class HttpEndpoint : public ReadyHandler {
   Page page_;
   std::unique_ptr<Watch> listener_;
   TimerId retry_ = 0;
-  std::map<uint64_t, std::unique_ptr<Client>> clients_;  // the oldest is first
+  // The key is an increasing id, so the oldest client is first.
+  std::map<uint64_t, std::unique_ptr<Client>> clients_;
   uint64_t last_client_ = 0;
 };
 

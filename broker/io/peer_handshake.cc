@@ -1,5 +1,5 @@
-// PeerConnection: ApiVersions and the SASL login, which it repeats before the session expires
-// (KIP-368); and what the log says when a login or TLS fails.
+// PeerConnection: sends ApiVersions and performs the SASL login, which it repeats before the
+// session expires (KIP-368). It also logs why a login or TLS has failed.
 #include <fmt/format.h>
 
 #include <cerrno>
@@ -43,9 +43,10 @@ void PeerConnection::on_connected() {
   watch_->await_readable();
 }
 
-// A call of the handshake has the id 0.
+// Sends one of the handshake's own requests. Such a call has the id 0.
 void PeerConnection::send_own(PeerCall call, int16_t version) {
-  // close() does not end such a call, but a timeout does, and this may be gone by then.
+  // Ignore errors, because a timeout may report one after this connection is destroyed. close()
+  // does not complete a handshake's call.
   call.done = [done = std::move(call.done)](const Result<PeerAnswer>& answer) {
     return !answer.has_value() || done(answer);
   };
@@ -124,7 +125,7 @@ void PeerConnection::send_token(const std::string& token) {
     } else if (*next) {
       send_token(**next);
     } else {
-      sasl_.reset();  // its login would keep a replaced source of tokens running
+      sasl_.reset();  // Otherwise its login would keep an outdated token source running.
       const int64_t lifetime_ms = answer->session_lifetime_ms;
       login_due_ms_ = lifetime_ms > 0 ? peers_.now_ms_ + lifetime_ms / 10 * 8 : INT64_MAX;
       become_ready();
@@ -135,7 +136,8 @@ void PeerConnection::send_token(const std::string& token) {
            SaslAuthenticateRequest::max_version);
 }
 
-// A node that is down is routine. One that refuses is a mistake, which the log names once.
+// Drops the connection and logs the reason once. Unlike a node that is down, a refusal indicates a
+// configuration error.
 void PeerConnection::refuse_peer(const std::string& why) {
   if (std::exchange(last_refusal_, why) != why) {
     log_error(client_logger, "{}", why);

@@ -1,6 +1,6 @@
 // PeerLookup: finds the processes at the other ends of connections (evidence/peer_process.h) on a
-// thread of its own. Connections that come during one search share the next. Answers come in the
-// order of the questions, and none after the destructor.
+// thread of its own. Connections that arrive during one search share the next search. Callbacks run
+// in the order of the calls, and never after the destructor.
 //
 // Thread: the core thread.
 #pragma once
@@ -33,8 +33,8 @@ class PeerLookup {
   void begin_next();
 
   Search next_;
-  std::shared_ptr<Search> running_;  // null: none
-  PosixDiskThread thread_;           // ends before the search that it uses
+  std::shared_ptr<Search> running_;  // Null while no search runs.
+  PosixDiskThread thread_;  // Declared last, so that the thread stops before running_ is destroyed.
 };
 
 }  // namespace kafka

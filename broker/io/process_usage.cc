@@ -19,7 +19,8 @@ ProcessUsage process_usage() {
   std::error_code error;
   const std::filesystem::directory_iterator descriptors("/proc/self/fd", error);
   if (!error) {
-    usage.open_descriptors = std::distance(descriptors, {}) - 1;  // without the iterator's own
+    // Subtract the descriptor that the directory iterator itself holds.
+    usage.open_descriptors = std::distance(descriptors, {}) - 1;
   }
   return usage;
 }

@@ -1,4 +1,4 @@
-// What this process uses of the machine.
+// Measures this process's CPU time, memory and file descriptors.
 #pragma once
 
 #include <cstdint>
@@ -6,9 +6,9 @@
 
 namespace kafka {
 
-// What /proc does not tell is absent.
+// A value is absent if /proc does not provide it.
 struct ProcessUsage {
-  double cpu_seconds = 0;  // of all threads, user and system
+  double cpu_seconds = 0;  // The user and system time of all threads.
   std::optional<int64_t> resident_bytes;
   std::optional<int64_t> open_descriptors;
 };

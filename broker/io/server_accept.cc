@@ -18,9 +18,11 @@ namespace kafka {
 
 namespace {
 
-constexpr int64_t accept_retry_ms = 100;  // after the process ran out of descriptors
+// The pause after accept() fails, usually for lack of descriptors.
+constexpr int64_t accept_retry_ms = 100;
 constexpr int accepts_per_event_max = 64;
-constexpr int64_t descriptors_warning_ms = 10'000;  // between two of them
+// The shortest time between two warnings about missing descriptors.
+constexpr int64_t descriptors_warning_ms = 10'000;
 
 std::pair<int64_t, uint64_t> last_use(Connection* connection) {
   return {connection->last_active_ms(), connection->info().id};
@@ -81,7 +83,7 @@ class Server::Acceptor : public ReadyHandler {
  private:
   bool has_room() { return server_.quotas_of(is_controller).has_room(name); }
 
-  // False if it waits for a client or for a timer.
+  // Accepts one connection. Returns false if the acceptor must now wait for a client or a timer.
   bool accept_one() {
     const int fd = server_.loop_.network().accept(watch_->fd());
     if (fd >= 0) {
@@ -110,7 +112,8 @@ class Server::Acceptor : public ReadyHandler {
       pause_ = 0;
       if (throttled_fd_ >= 0) {
         if (!has_room()) {
-          return;  // other listeners took the room; resume_accepting() follows when there is some
+          // Other listeners took the free slot. resume_accepting() runs when one is free again.
+          return;
         }
         server_.accept(*this, std::exchange(throttled_fd_, -1));
       }
@@ -122,7 +125,8 @@ class Server::Acceptor : public ReadyHandler {
   std::unique_ptr<Watch> watch_;
   bool awaiting_ = false;
   TimerId pause_ = 0;
-  int throttled_fd_ = -1;  // it came too soon, and later clients wait behind it
+  // A connection that exceeded the creation rate, or -1. Later clients wait behind it.
+  int throttled_fd_ = -1;
 };
 
 Server::Server(EventLoop& loop, Timers& timers, const int64_t& now_ms, RequestSink& sink)
@@ -205,7 +209,8 @@ void Server::look_up_new_hosts() {
   }
 }
 
-// As in Apache Kafka, a name stands for one address: the first of IPv4, if it has one.
+// Resolves a host name. As in Apache Kafka, only one address counts: the first IPv4 address, if
+// any.
 void Server::look_up(const std::string& host) {
   const size_t awaited = started_ ? 0 : 1;
   lookups_before_start_ += awaited;
@@ -238,7 +243,7 @@ void Server::apply_connection_limits() {
     quotas_->set_addresses(address_of_host_);
   }
   close_excess_connections();
-  resume_accepting();  // a limit may be higher than before
+  resume_accepting();  // A limit may have been raised.
 }
 
 // --- a new connection
@@ -282,7 +287,8 @@ void Server::accept(Acceptor& acceptor, int fd) {
   arm_idle(now_ms_ + quiet_check_ms());
 }
 
-// A recording names the client's process before its first request.
+// Starts reading from a connection. A recording must name the client's process before its first
+// request, so that lookup comes first.
 void Server::begin_reading(Connection& connection) {
   if (recorder_ == nullptr) {
     connection.start(nullptr);
@@ -299,7 +305,8 @@ void Server::begin_reading(Connection& connection) {
   });
 }
 
-// Without a free descriptor, a connection that has never sent a request gives up its own.
+// Returns whether a new connection can have a descriptor. If none is free, it closes a connection
+// that has never sent a request.
 bool Server::find_descriptor(const Acceptor& acceptor) {
   const bool between_nodes = acceptor.is_controller || broker_quotas_.is_protected(acceptor.name);
   if (descriptors_ == nullptr || descriptors_->make_room_for_socket(between_nodes)) {
@@ -330,9 +337,9 @@ Connection* Server::least_recently_used(const std::function<bool(Connection&)>& 
   return oldest;
 }
 
-// max.connections was lowered, or the protected listener took a place. As in Apache Kafka, the least
-// recently used connections of the other listeners are closed. A controller's connections stay:
-// without its quorum, nobody could raise the limit again.
+// Enforces max.connections after it was lowered or the inter-broker listener took a slot. As in
+// Apache Kafka, the least recently used connections of the other listeners are closed. A
+// controller's connections stay open, because raising the limit again needs the quorum.
 void Server::close_excess_connections() {
   int32_t excess = broker_quotas_.excess();
   if (excess == 0) {
@@ -345,7 +352,7 @@ void Server::close_excess_connections() {
       continue;
     }
     if (connection->is_closed()) {
-      --excess;  // it counts until the work for its last request is done
+      --excess;  // A closed connection is still counted until its last request is done.
     } else if (!broker_quotas_.is_protected(info.listener)) {
       open.push_back(connection.get());
     }
@@ -356,8 +363,8 @@ void Server::close_excess_connections() {
   }
 }
 
-// The socket is closed after the wait, not now: a client that connects again as soon as it is refused
-// would keep the broker busy.
+// Enforces connection_creation_rate. A refused socket is closed only after the throttle time,
+// because a client that reconnects at once would keep the broker busy.
 bool Server::exceeds_quota(const Acceptor& acceptor, const std::string& host, int fd) {
   if (quotas_ == nullptr || !quotas_->has_connections() || acceptor.is_controller) {
     return false;

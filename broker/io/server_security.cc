@@ -31,7 +31,7 @@ TlsRole Server::tls_role(const Caller& info) {
       connection->info().tls_version = version;
     }
     if (security->uses_sasl()) {
-      return {};  // which names the principal
+      return {};  // The SASL login, not the certificate, determines the principal.
     }
     const auto name = subject ? security->principals.name_for(*subject) : "ANONYMOUS";
     if (!name) {
@@ -94,7 +94,7 @@ bool Server::reserve_login_memory(uint64_t connection_id, size_t bytes) {
   return true;
 }
 
-// Anybody can cause these lines, so they must not fill a disk.
+// Limits the rate of warnings about logins, because any client could fill a disk with them.
 bool Server::may_warn_of_login() {
   constexpr int64_t second_ms = 1000;
   if (login_warnings_++ == 0) {

@@ -1,5 +1,5 @@
-// StepQueue: runs costly steps a few in each event, so that other work comes between them.
-// Addresses take turns; the steps of one address run in order.
+// StepQueue: runs only a few costly steps in each event, so that other work can run between them.
+// Client addresses take turns, and the steps of one address run in order.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@ namespace kafka {
 
 class StepQueue : public std::enable_shared_from_this<StepQueue> {
  public:
-  // False: there was nothing left to do, and the step does not count.
+  // A step returns false if it had nothing to do. It then does not count toward steps_per_event.
   using Step = std::function<bool()>;
 
   StepQueue(EventLoop& loop, int steps_per_event)
@@ -45,7 +45,7 @@ class StepQueue : public std::enable_shared_from_this<StepQueue> {
 
   void run() {
     for (int done = 0; done < steps_per_event_ && size_ > 0;) {
-      done += take_next()() ? 1 : 0;  // it may add more
+      done += take_next()() ? 1 : 0;  // A step may add more steps.
     }
     is_posted_ = false;
     run_soon();

@@ -22,7 +22,7 @@ std::string why_not_trusted(const SSL& session, const std::string& host) {
                      X509_verify_cert_error_string(result));
 }
 
-// The peer's alert does not say which of the two it is.
+// The peer's alert does not say whether the issuer or the name is wrong, so this mentions both.
 std::string why_refused_by_peer(const SSL& session, bool is_server) {
   std::string cause = "the peer refuses this node's certificate. It must trust the issuer";
   if (const X509* own = SSL_get_certificate(&session); own != nullptr && is_server) {
@@ -35,7 +35,8 @@ std::string why_refused_by_peer(const SSL& session, bool is_server) {
 }  // namespace
 
 std::string cause_of_tls_failure(const ssl_st& session, const std::string& host, int first_byte) {
-  if (first_byte == 0 && host.empty()) {  // a Kafka frame begins with its length
+  // A Kafka frame begins with its length, whose first byte is 0.
+  if (first_byte == 0 && host.empty()) {
     return "the client speaks plaintext. Set its security.protocol to SSL or SASL_SSL";
   }
   switch (ERR_GET_REASON(ERR_peek_error())) {

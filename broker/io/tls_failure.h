@@ -7,8 +7,8 @@ struct ssl_st;
 
 namespace kafka {
 
-// From OpenSSL's oldest error on this thread. `host` is what a client has dialed, and empty for a
-// server. `first_byte` is the first that the peer sent, or -1.
+// Explains OpenSSL's oldest error on this thread. `host` is the name that a client connected to,
+// and is empty for a server. `first_byte` is the first byte that the peer sent, or -1.
 std::string cause_of_tls_failure(const ssl_st& session, const std::string& host, int first_byte);
 
 }  // namespace kafka

@@ -20,11 +20,13 @@ namespace {
 
 class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this<TlsSocket> {
  public:
-  static constexpr size_t plain_bytes_max = 64U << 10U;  // of one send
+  static constexpr size_t plain_bytes_max = 64U << 10U;  // The most bytes that one send() encrypts.
   static constexpr size_t record_bytes_max = SSL3_RT_MAX_PACKET_SIZE;
-  static constexpr size_t hello_buffer_bytes_max = 172U << 10U;  // OpenSSL's
-  static constexpr long certificates_bytes_max = 32L << 10U;     // as in Java
-  static constexpr int key_updates_max = 8;                      // in one receive
+  // The memory that OpenSSL may use for a ClientHello.
+  static constexpr size_t hello_buffer_bytes_max = 172U << 10U;
+  // The largest certificate chain that a client may send, as in Java.
+  static constexpr long certificates_bytes_max = 32L << 10U;
+  static constexpr int key_updates_max = 8;  // The most TLS key updates that one receive() accepts.
 
   TlsSocket(EventLoop& loop, int fd, ReadyHandler& handler, TlsRole role)
       : loop_(loop),
@@ -102,7 +104,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     if (key_updates_ > key_updates_max) {
       end_with("the peer changes its TLS keys without end");
     }
-    drain();  // an answer to a key update, or an alert
+    drain();  // Reading may have produced a reply to a key update, or an alert.
     if (total > 0 || ((state_ == State::Ended || is_input_ended_) && failure_.empty())) {
       return static_cast<ssize_t>(total);
     }
@@ -134,12 +136,14 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     const ssize_t size = ::pread(slice.fd, scratch().data(), wanted, slice.position + sent);
     const ssize_t taken = size < 0 ? size : encrypt(static_cast<size_t>(size));
     if (taken >= 0) {
-      drain(/*more=*/sent + taken < slice.length);  // or each part would end with a tiny packet
+      // Without `more`, each part of the file would end with a tiny packet.
+      drain(/*more=*/sent + taken < slice.length);
     }
     return taken;
   }
 
-  // False: the socket was closed meanwhile.
+  // Runs one step of the handshake. Returns false if the socket was closed while the step was
+  // queued.
   bool shake_hands() {
     is_queued_ = false;
     if (state_ != State::Handshake) {
@@ -211,18 +215,20 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     return method;
   }
 
-  // A key update costs a hundred times as much as a record of its size.
+  // Limits the peer's key updates, because each costs a hundred times as much as a record of its
+  // size.
   static void count_key_update(int is_sent, int /*version*/, int type, const void* message,
                                size_t /*size*/, SSL* session, void* socket) {
     if (is_sent == 0 && type == SSL3_RT_HANDSHAKE &&
         *static_cast<const uint8_t*>(message) == SSL3_MT_KEY_UPDATE &&
         ++static_cast<TlsSocket*>(socket)->key_updates_ > key_updates_max) {
-      SSL_set_shutdown(session, SSL_RECEIVED_SHUTDOWN);  // it reads no further
+      SSL_set_shutdown(session, SSL_RECEIVED_SHUTDOWN);  // This stops OpenSSL from reading further.
     }
   }
 
-  // OpenSSL reads until it has what it was asked for, however little each record brings; so each
-  // call has a budget. After a read that emptied the socket, another would only cost a system call.
+  // Reads from the socket for OpenSSL. OpenSSL keeps reading until it has enough plaintext, even
+  // from nearly empty records, so readable_bytes_ limits each call. A short read sets that limit to
+  // 0, because another read would only waste a system call.
   int read_socket(BIO* bio, char* out, int size) {
     BIO_clear_retry_flags(bio);
     errno = EAGAIN;
@@ -239,7 +245,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
       has_peer_closed_ = true;
     } else if (first_byte_ < 0) {
       first_byte_ = static_cast<uint8_t>(out[0]);
-      // A client that gave up while its hello waited is not worth a signature.
+      // If the client has left while its ClientHello waited, skip the costly signature.
       if (role_.host.empty() && first_byte_ == SSL3_RT_HANDSHAKE && socket_->peer_has_left()) {
         has_peer_closed_ = true;
         return 0;
@@ -257,7 +263,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
   }
 
   ssize_t encrypt(size_t size) {
-    constexpr size_t overhead_bytes = 512;  // of a few records
+    constexpr size_t overhead_bytes = 512;  // Room for the headers and tags of a few TLS records.
     unsent_.reserve(unsent_.size() + size + overhead_bytes);
     size_t written = 0;
     const int result =
@@ -287,7 +293,9 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     unsent_.erase(0, done);
     if (unsent_.empty()) {
       unsent_.shrink_to_fit();
-    } else if (unsent_.size() > 4 * plain_bytes_max) {  // each key update asks for an answer
+      // Each key update adds a reply, so a peer that never reads could make unsent_ grow without
+      // limit.
+    } else if (unsent_.size() > 4 * plain_bytes_max) {
       end_with("the peer sends, and does not read");
     }
   }
@@ -312,7 +320,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
       return;
     }
     if (error == SSL_ERROR_ZERO_RETURN && state_ == State::Open) {
-      is_input_ended_ = true;  // the peer may still read
+      is_input_ended_ = true;  // Only the input has ended. The peer may still read.
       return;
     }
     const bool was_shaking_hands = state_ == State::Handshake;
@@ -322,7 +330,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     end_with(was_shaking_hands && !cause.empty() ? "SSL handshake failed: " + cause : cause);
   }
 
-  // An empty cause is a normal end.
+  // Ends the session. An empty `cause` means that it ended normally.
   void end_with(std::string cause) {
     state_ = State::Ended;
     failure_ = std::move(cause);
@@ -354,7 +362,8 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     }
   }
 
-  // For what the socket will not report: decrypted bytes that wait, or the end.
+  // Notifies the handler of what the socket cannot report: buffered plaintext, or the session's
+  // end.
   void notify_soon() {
     loop_.post([weak = weak_from_this()] {
       if (const auto alive = weak.lock()) {
@@ -363,7 +372,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     });
   }
 
-  // The caller keeps this alive; the handler may close it.
+  // The caller must keep this object alive, because the handler may close it.
   void notify() {
     if (watch_ != nullptr && std::exchange(wants_input_, false)) {
       handler_.on_readable();
@@ -377,25 +386,26 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
   EventLoop& loop_;
   ReadyHandler& handler_;
   TlsRole role_;
-  std::unique_ptr<Watch> watch_;  // null once it is closed
+  std::unique_ptr<Watch> watch_;  // Null once the socket is closed.
   std::unique_ptr<Stream> socket_;
   std::unique_ptr<SSL, decltype(&SSL_free)> session_;
   State state_ = State::Handshake;
-  std::string unsent_;  // encrypted
+  std::string unsent_;  // Encrypted bytes that the socket has not taken yet.
   std::string failure_;
-  size_t readable_bytes_ = 0;  // from the socket, in this call
+  size_t readable_bytes_ = 0;  // How many more bytes the current call may read from the socket.
   size_t received_bytes_ = 0;
-  int key_updates_ = 0;  // in this call
+  int key_updates_ = 0;  // The key updates received in the current receive().
   int first_byte_ = -1;
-  bool wants_input_ = false;  // the handler does
+  bool wants_input_ = false;  // Whether the handler waits for input.
   bool wants_output_ = false;
-  bool is_input_watched_ = false;  // the socket is
+  bool is_input_watched_ = false;  // Whether the event loop watches the socket for input.
   bool is_output_watched_ = false;
   bool is_queued_ = false;
-  bool is_blocked_ = false;  // the socket takes no more
-  bool has_input_ = false;   // OpenSSL has read more than it has returned
+  bool is_blocked_ = false;  // Whether the socket's send buffer is full.
+  bool has_input_ = false;   // Whether OpenSSL has buffered input that it has not returned yet.
   bool has_peer_closed_ = false;
-  bool is_input_ended_ = false;  // of an open session; the other direction goes on
+  // The peer has ended its half of the session, but output continues.
+  bool is_input_ended_ = false;
   bool is_output_ended_ = false;
 };
 

@@ -5,8 +5,8 @@
 // It does the handshake by itself. Until that is done, the Stream says EAGAIN and the Watch is silent.
 // A failed handshake shows as a failed receive() or send(), with its cause in failure().
 //
-// The steps of all handshakes of a node wait in a StepQueue, and one runs in each event. So a crowd of
-// new clients delays the others by one signature at a time. Core thread.
+// The steps of all of a node's handshakes wait in a StepQueue, and one runs in each event. So many
+// new clients delay other work by only one signature at a time. It runs on the core thread.
 #pragma once
 
 #include <functional>
@@ -24,16 +24,17 @@ struct ssl_ctx_st;
 namespace kafka {
 
 struct TlsRole {
-  std::shared_ptr<ssl_ctx_st> context;  // null: no TLS
+  std::shared_ptr<ssl_ctx_st> context;  // Null if the connection has no TLS.
   std::shared_ptr<StepQueue> handshakes;
-  std::string address;  // of the peer, whose handshakes share a turn
-  std::string host;     // that a client has dialed; empty: this is the server
+  // The peer's address. Handshakes from one address share a turn in the queue.
+  std::string address;
+  std::string host;  // The host that this client connects to. It is empty on the server's side.
   bool checks_host = true;
-  // Gets the subject of the peer's certificate, if it has one, and the version of TLS.
-  // An error ends the connection.
+  // Called after the handshake with the subject of the peer's certificate, if any, and the TLS
+  // version. Returning an error closes the connection.
   std::function<Result<>(const std::optional<std::string>& subject, std::string_view version)>
       on_established;
-  // The handshake now keeps up to so many bytes for the peer. It may close the socket.
+  // Called with the most memory that the handshake now uses. The callback may close the socket.
   std::function<void(size_t bytes)> reserve;
 };
 

@@ -20,7 +20,7 @@ std::optional<uint64_t> Unauthenticated::add(const ClientKey& client, size_t wai
   return has_its_share && waiting_steps > waiting_steps_max ? client.connection_id : *most.begin();
 }
 
-// One message may be larger than the limit, if sasl.server.max.receive.size is.
+// A single message may exceed bytes_max, because sasl.server.max.receive.size may allow that.
 std::optional<uint64_t> Unauthenticated::reserve(uint64_t connection_id, size_t bytes) {
   const auto found = clients_.find(connection_id);
   if (found == clients_.end() || bytes <= std::max(bytes_.of(found->second), free_bytes)) {

@@ -31,11 +31,11 @@ inline std::unexpected<Error> refusal(const std::filesystem::path& path, const s
   return fail(ErrorCode::InvalidConfig, path.string() + ": " + cause);
 }
 
-// The names in the folder of `path` that equal `name` in any capitals, sorted.
+// Returns the sorted names in the directory of `path` that equal `name`, ignoring case.
 inline std::vector<std::string> names_like(const std::filesystem::path& path,
                                            const std::string& name) {
   std::vector<std::string> names;
-  std::error_code error;  // a folder that cannot be listed has no such name
+  std::error_code error;  // A directory that cannot be listed counts as empty.
   std::filesystem::directory_iterator entry(path.has_parent_path() ? path.parent_path() : ".",
                                             error);
   for (; !error && entry != std::filesystem::directory_iterator(); entry.increment(error)) {
@@ -47,7 +47,7 @@ inline std::vector<std::string> names_like(const std::filesystem::path& path,
   return names;
 }
 
-// In pieces, because a pipe or a device does not tell its size.
+// Reads a file in pieces, because a pipe or a device does not report its size.
 inline Result<std::string> read_bytes(const std::filesystem::path& path, size_t bytes_max) {
   std::ifstream file(path, std::ios::binary);
   std::string bytes;
@@ -69,8 +69,8 @@ inline Result<std::string> read_bytes(const std::filesystem::path& path, size_t 
 
 }  // namespace user_file_detail
 
-// `path` itself if it exists, or else the one file beside it with that name in other capitals.
-// nullopt if there is none. Several such files, or only NAME.txt, are an error.
+// Returns `path` if it exists, or else the file beside it whose name differs only in case, or else
+// nullopt. It fails if there are several such files, or only NAME.txt.
 [[nodiscard]] inline Result<std::optional<std::filesystem::path>> find_user_file(
     const std::filesystem::path& path) {
   using namespace user_file_detail;
@@ -95,7 +95,7 @@ inline Result<std::string> read_bytes(const std::filesystem::path& path, size_t 
   return std::nullopt;
 }
 
-// The bytes of the file that find_user_file() finds, for a format that may be binary.
+// Reads the bytes of the file that find_user_file() finds, for a format that may be binary.
 [[nodiscard]] inline Result<std::optional<std::string>> read_user_bytes(
     const std::filesystem::path& path) {
   const auto found = TRY(find_user_file(path));
@@ -105,7 +105,7 @@ inline Result<std::string> read_bytes(const std::filesystem::path& path, size_t 
   return TRY(user_file_detail::read_bytes(*found, user_file_bytes_max));
 }
 
-// The text of the file that find_user_file() finds; nullopt if there is none.
+// Reads the text of the file that find_user_file() finds. Returns nullopt if there is none.
 [[nodiscard]] inline Result<std::optional<UserText>> read_user_file(
     const std::filesystem::path& path, size_t bytes_max = user_file_bytes_max) {
   const auto found = TRY(find_user_file(path));

@@ -1,5 +1,5 @@
-// Checks the invariants that the cores' headers state. They cost time after every event, so only
-// the simulation and the sanitized broker ask for them (Host::checks_invariants).
+// Checks the invariants that the headers in core/ state. The checks run after every event and are
+// slow, so only the simulation and the sanitized broker enable them (Host::checks_invariants).
 #include "broker/node/parts.h"
 
 namespace kafka {

@@ -1,4 +1,4 @@
-// NodeParts: the listeners at the start, and after a change of the dynamic setting `listeners`.
+// NodeParts: opens the listeners at startup, and updates them when the setting `listeners` changes.
 #include <algorithm>
 
 #include "broker/base/loggers.h"
@@ -28,7 +28,7 @@ Result<> NodeParts::bind_listeners() {
   return open_recorder();
 }
 
-// As in Apache Kafka, only names count: a listener that stays keeps its address.
+// As in Apache Kafka, listeners are compared by name only, so an existing one keeps its address.
 void NodeParts::update_listeners(const BrokerConfig& before) {
   for (const Listener& old : before.listeners) {
     const auto kept = std::ranges::find(config.listeners, old.name, &Listener::name);

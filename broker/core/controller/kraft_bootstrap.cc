@@ -1,4 +1,4 @@
-// Kraft and the first records of a cluster (bootstrap.h).
+// Kraft: how a controller handles a cluster's bootstrap records (bootstrap.h).
 //
 // Apache Kafka 4.4 formats them into the snapshot at offset 0. Up to release 0.7, a controller took
 // that snapshot for committed metadata and never appended its records, so no broker got them. Such
@@ -20,7 +20,7 @@
 namespace kafka {
 namespace {
 
-// The records that give the same features and credentials the values that `image` has.
+// Returns the feature and credential records of `records`, updated to their values in `image`.
 std::vector<MetadataRecord> current_values(const std::vector<MetadataRecord>& records,
                                            const MetadataImage& image) {
   std::vector<MetadataRecord> current;
@@ -41,7 +41,8 @@ std::vector<MetadataRecord> current_values(const std::vector<MetadataRecord>& re
 
 }  // namespace
 
-// Empty if there is no such snapshot, or if it has only voters.
+// Returns the metadata records of the snapshot at offset 0. The result is empty if that snapshot
+// does not exist or has only voters.
 Result<std::vector<MetadataRecord>> Kraft::records_of_first_snapshot() {
   if (log_->snapshots().empty() || log_->snapshots().front().offset > 0) {
     return {};
@@ -81,7 +82,7 @@ Result<> Kraft::bootstrap(TimeMs now_ms) {
   return {};
 }
 
-// After the newest snapshot is loaded, and before the log is.
+// Call this after loading the newest snapshot, and before loading the log.
 Result<> Kraft::repair_missing_bootstrap() {
   if (!config_.is_controller) {
     if (image_.offset() < 0 || image_.metadata_version() > 0) {

@@ -11,7 +11,7 @@
 // State that was loaded from the log counts toward the limit, but toward no client and no reserve.
 // So a restart or a failover makes no client look like a flood, however much state arrives.
 //
-// Apache Kafka has no such limit.
+// Apache Kafka does not limit a coordinator's memory in this way.
 #pragma once
 
 #include <cstddef>
@@ -21,9 +21,9 @@
 
 namespace kafka {
 
-// What one group, transactional id or share partition counts for.
+// The memory that one group, transactional id or share partition counts toward the limit.
 struct StateCharge {
-  ClientKey creator = {};  // It is empty if the state came from the log.
+  ClientKey creator = {};  // The creator is empty if the state was loaded from the log.
   size_t loaded_bytes = 0;
   size_t added_bytes = 0;
 };

@@ -1,7 +1,7 @@
-// Subscriptions: what the members of a group subscribe to, all of them together.
+// Subscriptions: the union of the subscriptions of a group's members.
 //
-// It counts the members for each topic and pattern. So a group learns what one member's coming or going
-// changes without a look at the others.
+// It counts the subscribers of each topic and pattern. So when a member joins or leaves, the group
+// updates the union without examining the other members.
 #pragma once
 
 #include <cstddef>
@@ -16,12 +16,13 @@ namespace kafka {
 
 class Subscriptions {
  public:
-  // One member's subscription. `pattern`: "" for none.
+  // Adds one member's subscription. `pattern` is empty if the member has none.
   void add(const std::vector<std::string>& topics, const std::string& pattern = "");
-  // One that was added.
+  // Removes a subscription that was added before.
   void remove(const std::vector<std::string>& topics, const std::string& pattern = "");
 
-  std::set<std::string> topics() const;  // those that members name; not those that match a pattern
+  // Returns the topics that members name, without those that only match a pattern.
+  std::set<std::string> topics() const;
   bool has_topic(std::string_view topic) const { return topics_.contains(topic); }
   bool has_pattern(std::string_view pattern) const { return patterns_.contains(pattern); }
   size_t bytes() const { return bytes_; }

@@ -1,4 +1,5 @@
-// Log: what may happen to it now. Whoever cleans, moves or trims a log asks here.
+// Log: which background activities are allowed now. The cleaner, retention and moves between log
+// directories check here first.
 //
 //   while the log    a cleaning     retention                 a move      truncation, deletion
 //   is cleaned       -              waits                     ends it     end it
@@ -22,7 +23,7 @@ bool Log::may_apply_retention() const {
   return !broken_ && cleaning_ == nullptr;
 }
 
-// A cleaning has decided what to remove by the settings with which it began.
+// New settings cancel a running cleaning, because it chose what to remove by the old settings.
 void Log::set_config(std::shared_ptr<const LogConfig> config) {
   if (*config != *config_) {
     stop_cleaning();

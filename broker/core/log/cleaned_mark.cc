@@ -1,4 +1,4 @@
-// Log: what must be known of a compacted log, and its batches do not tell.
+// Log: the facts about a compacted log that cannot be derived from its batches.
 //
 //   00000000000000000200.kraftlab-cleaned     an empty file; Apache Kafka ignores it
 //
@@ -7,7 +7,7 @@
 // is written when a cleaning ends, and a crash or a truncation may come first. Recovery would then
 // take a gap for the end of the log.
 //
-// The mark is a name, so it reaches the disk in order with the renames of the segments.
+// The mark is a file name, so it reaches the disk in order with the renames of the segments.
 #include "broker/core/log/file_names.h"
 #include "broker/core/log/leftovers.h"
 #include "broker/core/log/log.h"
@@ -41,7 +41,8 @@ bool Log::was_cleaned_below(int64_t offset) const {
   return offset <= cleaned_mark_ || offset <= cleaner_checkpoint(files_, directory_);
 }
 
-// Compaction removes the batches with which epochs began. From then on, only the checkpoint has them.
+// Makes the epoch checkpoint durable before compaction. Compaction removes the first batches of
+// epochs, and then only the checkpoint knows where the epochs began.
 Result<> Log::secure_epochs() {
   TRY(epochs());
   const bool is_unsynced = epochs_unsynced_ || syncing_.epochs;

@@ -13,7 +13,7 @@
 
 namespace kafka {
 
-// The base offsets of the empty batches that Apache Kafka's cleaner would not have left.
+// Returns the base offsets of the empty batches that Apache Kafka's cleaner would have removed.
 Result<std::vector<int64_t>> Cleaning::find_surplus_batches(Log& log) {
   const auto producers = TRY(log.producer_states());
   const LastBatches last_batches(producers->last_batches());
@@ -34,7 +34,8 @@ Result<size_t> Cleaning::remove_surplus_batches(Log& log, TimeMs now_ms) {
   }
   const auto surplus = TRY(find_surplus_batches(log));
   if (!surplus.empty()) {
-    if (surplus.back() >= log.active_segment_base()) {  // a replica copied them from its leader
+    // A follower may have copied such batches into its active segment.
+    if (surplus.back() >= log.active_segment_base()) {
       TRY(log.roll(now_ms));
     }
     const int64_t end = log.base_after(log.segment_of(surplus.back()));

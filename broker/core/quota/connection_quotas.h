@@ -4,9 +4,10 @@
 //   max.connection.creation.rate   a new client waits, for one quota sample at most
 //   max.connections.per.ip         the new connection is closed
 //
-// The first two limit all listeners together, and each one by itself (listener.name.<name>.max...).
-// The protected listener is the one between brokers. Only its own limits hold for it, so clients
-// cannot keep replicas out. A broker's listeners and a controller's are counted apart.
+// The first two settings limit all listeners together, and each listener alone
+// (listener.name.<name>.max...). The protected listener is the inter-broker listener. Only its own
+// limits apply to it, so clients cannot keep replicas out. A broker's listeners and a controller's
+// are counted separately.
 //
 // Pure: the caller passes the time. Note: notes/manual/limits.md
 #pragma once
@@ -30,15 +31,15 @@ struct ConnectionLimits {
   };
   Limit of_all;
   std::map<std::string, Limit> by_listener;
-  std::string protected_listener;  // empty: none
+  std::string protected_listener;  // Empty if no listener is protected.
   int32_t per_address_max = INT32_MAX;
-  ConnectionsByHost by_address_max;  // exceptions to it
+  ConnectionsByHost by_address_max;  // These limits override per_address_max.
   QuotaWindow window;
 };
 
 class ConnectionQuotas {
  public:
-  // The limits change at once. What was measured stays.
+  // Applies new limits at once, and keeps the counts and the measured rates.
   void set_limits(const ConnectionLimits& limits) { limits_ = limits; }
 
   bool has_room(const std::string& listener) const;

@@ -15,7 +15,7 @@ class RaftObserver {
  public:
   virtual ~RaftObserver() = default;
 
-  // The role, the epoch, the leader, the vote or the votes received may have changed.
+  // Called when the role, the epoch, the leader, the vote or the votes received may have changed.
   virtual void on_role(const Raft& raft) = 0;
   virtual void on_vote(const Raft& raft, const VoteRequest& request,
                        const VoteResponse& response) = 0;
@@ -23,7 +23,7 @@ class RaftObserver {
   virtual void on_append(std::span<const uint8_t> batches) = 0;
   virtual void on_commit(int64_t high_watermark) = 0;
   virtual void on_truncate(int64_t end_offset) = 0;
-  // The leader's snapshot has replaced the whole log.
+  // Called when the leader's snapshot has replaced the whole log.
   virtual void on_snapshot(int64_t end_offset) = 0;
 };
 

@@ -10,14 +10,14 @@ bool EpochSearch::reaches(int64_t offset) const {
 
 void EpochSearch::take(const OffsetAndEpoch& answer) {
   if (answer.offset < 0 || answer.epoch < 0 || answer.epoch >= epoch_) {
-    epoch_ = no_epoch;  // the leader does not know
+    epoch_ = no_epoch;  // The leader knows no earlier epoch, so the search ends.
     return;
   }
   found_.push_back({epoch_, answer.offset});
   continue_with(answer.epoch);
 }
 
-// Nothing ended before epoch 0, so there is no question for its start.
+// Continues the search with `epoch`. Epoch 0 starts at offset 0, so it needs no request.
 void EpochSearch::continue_with(int32_t epoch) {
   if (epoch == 0) {
     found_.push_back({0, 0});

@@ -33,8 +33,9 @@ class EpochSearch {
  private:
   void continue_with(int32_t epoch);
 
-  int32_t epoch_ = no_epoch;       // whose start is wanted next; no_epoch: the search is over
-  std::vector<EpochStart> found_;  // the newest one first
+  // The epoch whose start offset is needed next, or no_epoch when the search is over.
+  int32_t epoch_ = no_epoch;
+  std::vector<EpochStart> found_;  // The epoch starts found so far, newest first.
 };
 
 }  // namespace kafka

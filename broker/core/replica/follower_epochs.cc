@@ -6,8 +6,8 @@
 
 namespace kafka {
 
-// True if an epoch begins after missing offsets. It may have begun earlier, and after others.
-// What is wrong with the batches or with the log shows when they are appended.
+// Whether a fetched batch has a higher epoch and follows a gap in the offsets. The gap may hide
+// that epoch's start, and other epochs. Errors in the batches or the log are left to the append.
 bool Follower::hides_epochs(Log& log, std::span<const uint8_t> records) {
   int64_t end = log.log_end_offset();
   int32_t epoch = log.last_epoch().value_or(no_epoch);

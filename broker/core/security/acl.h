@@ -1,4 +1,4 @@
-// The words of access control (KIP-11, KIP-290), with their numbers on the wire and in records.
+// The enums of access control (KIP-11, KIP-290). Their values are those on the wire and in records.
 //
 //   principal | host | ALLOW or DENY | operation | resource type | LITERAL or PREFIXED | name
 #pragma once
@@ -22,7 +22,7 @@ enum class ResourceType : int8_t {
   User,
 };
 
-// Match, in a filter: every pattern that covers a resource of this name.
+// In a filter, Match selects every pattern that covers a resource with the filter's name.
 enum class PatternType : int8_t { Unknown, Any, Match, Literal, Prefixed };
 
 enum class AclOperation : int8_t {
@@ -47,26 +47,26 @@ enum class AclOperation : int8_t {
 enum class AclPermission : int8_t { Unknown, Any, Deny, Allow };
 
 inline constexpr std::string_view cluster_resource_name = "kafka-cluster";
-inline constexpr std::string_view acl_wildcard = "*";  // every name, or every host
+inline constexpr std::string_view acl_wildcard = "*";  // Matches every name, or every host.
 inline constexpr std::string_view any_user = "User:*";
 
-// As Apache Kafka writes them: "TRANSACTIONAL_ID", "DESCRIBE_CONFIGS". Other numbers are "UNKNOWN".
+// These return Apache Kafka's names, such as "TRANSACTIONAL_ID", or "UNKNOWN" for other values.
 std::string_view name(ResourceType type);
 std::string_view name(PatternType type);
 std::string_view name(AclOperation operation);
 std::string_view name(AclPermission permission);
 
-// "TRANSACTIONAL_ID" as logs and the options of kafka-acls.sh have it: "TransactionalId".
+// Converts "TRANSACTIONAL_ID" to "TransactionalId", the spelling in logs and in kafka-acls.sh.
 std::string in_pascal_case(std::string_view constant);
 
-// What somebody wants to do.
+// An operation on a resource, for which a client needs permission.
 struct Action {
   AclOperation operation = AclOperation::Unknown;
   ResourceType resource_type = ResourceType::Unknown;
   std::string_view resource_name;
 };
 
-// "DENY User:bob from * to Read Topic:PREFIXED:orders"
+// Formats an ACL, for example "DENY User:bob from * to Read Topic:PREFIXED:orders".
 std::string to_string(const AccessControlEntryRecord& acl);
 
 }  // namespace kafka

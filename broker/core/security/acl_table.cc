@@ -107,7 +107,9 @@ void AclTable::look_at_literal(const OfType& index, std::string_view name, const
   }
 }
 
-// Backwards from the name. After a key that is no prefix of it, only what both begin with can be.
+// Visits the prefixes of `name` by walking the sorted keys backward. After a key that is not a
+// prefix, only prefixes of what that key and the name have in common remain, so the walk skips
+// ahead.
 void AclTable::look_at_prefixes(const OfType& index, std::string_view name, const Subject& subject,
                                 AclOperation operation, Match& match) {
   for (auto at = index.prefixed.upper_bound(name); at != index.prefixed.begin();) {

@@ -1,9 +1,9 @@
 // AclTable: all ACLs of a cluster, and what they say about an action.
 //
 // An ACL covers a resource by its literal name, by a prefix, or by the literal name "*". It applies
-// if principal (or User:*), host (or *) and operation (or All) fit, too. One that denies wins. One
-// that allows Read, Write, Delete or Alter also allows Describe, and AlterConfigs allows
-// DescribeConfigs; a denial implies nothing.
+// if its principal (or User:*), host (or *) and operation (or All) also match. A DENY wins over an
+// ALLOW. Allowing Read, Write, Delete or Alter also allows Describe, and allowing AlterConfigs also
+// allows DescribeConfigs. A DENY implies nothing.
 //
 // A lookup hardly depends on the number of ACLs: literal names are hashed, prefixes are sorted, and
 // the ACLs of each are hashed by principal.
@@ -23,7 +23,7 @@
 
 namespace kafka {
 
-// Who asks: "User:alice", and the client's address as text.
+// The client that needs permission: its principal, such as "User:alice", and its address.
 struct Subject {
   std::string_view principal;
   std::string_view host;
@@ -38,18 +38,18 @@ class AclTable {
   AclTable& operator=(AclTable&&) = default;
   AclTable clone() const;
 
-  void add(const Acl& acl);  // replaces one with the same id
+  void add(const Acl& acl);  // Replaces an ACL that has the same id.
   void remove(const Uuid& id);
   const std::map<Uuid, Acl>& by_id() const { return by_id_; }
 
   struct Match {
-    const Acl* acl = nullptr;  // that decides; null: none applies
-    bool is_covered = false;   // by anybody's ACL
+    const Acl* acl = nullptr;  // The ACL that decides the action, or null if no ACL applies.
+    bool is_covered = false;   // Whether any ACL, for any principal, covers the resource.
   };
   Match match(const Subject& subject, const Action& action) const;
 
-  // Whether an ACL allows this operation on some resource of the type, and no other denies all that
-  // it covers. Implied operations do not count.
+  // Whether an ACL allows this operation on some resource of the type, and no DENY overrides that
+  // whole ACL. Implied operations do not count.
   bool allows_some(const Subject& subject, AclOperation operation, ResourceType type) const;
 
  private:
@@ -59,14 +59,16 @@ class AclTable {
   };
   template <class Value>
   using ByText = std::unordered_map<std::string, Value, TextHash, std::equal_to<>>;
-  using ByPrincipal = ByText<std::vector<const Acl*>>;  // into by_id_, whose nodes stay put
+  // The pointers refer to the elements of by_id_, which a std::map never moves.
+  using ByPrincipal = ByText<std::vector<const Acl*>>;
 
   struct OfType {
     ByText<ByPrincipal> literal;
     std::map<std::string, ByPrincipal, std::less<>> prefixed;
   };
 
-  // Null for an ACL that covers nothing, because its resource type or pattern type is unknown.
+  // Returns the index for an ACL's resource type, or null if that type or the pattern type is
+  // unknown.
   OfType* index_of(const Acl& acl);
   static void look_at(const ByPrincipal& acls, const Subject& subject, AclOperation operation,
                       Match& match);

@@ -9,15 +9,15 @@ namespace {
 constexpr auto rights_by_key = [] {
   using enum AclOperation;
   return std::to_array<ApiRights>({
-      // the id only with transactional batches
+      // Produce needs the transactional id's permission only for transactional batches.
       {.key = ApiKey::Produce, .transactional_id = Write, .topic = Write, .by_handler = true},
-      // the cluster for followers, topics for consumers
+      // Followers need the cluster's permission, and consumers need the topic's.
       {.key = ApiKey::Fetch, .cluster = ClusterAction, .topic = Read, .by_handler = true},
       {.key = ApiKey::ListOffsets, .topic = Describe},
       {.key = ApiKey::Metadata, .topic = Describe},
       {.key = ApiKey::OffsetCommit, .group = Read, .topic = Read},
       {.key = ApiKey::OffsetFetch, .group = Describe, .topic = Describe, .by_handler = true},
-      // by the type of key; the cluster for share partitions
+      // The key type selects the resource. Share partitions need the cluster's permission.
       {.key = ApiKey::FindCoordinator,
        .cluster = ClusterAction,
        .transactional_id = Describe,
@@ -28,22 +28,22 @@ constexpr auto rights_by_key = [] {
       {.key = ApiKey::LeaveGroup, .group = Read},
       {.key = ApiKey::SyncGroup, .group = Read},
       {.key = ApiKey::DescribeGroups, .group = Describe, .by_handler = true},
-      // either
+      // Either of the two permissions is enough for ListGroups.
       {.key = ApiKey::ListGroups, .cluster = Describe, .group = Describe, .by_handler = true},
       {.key = ApiKey::SaslHandshake},
       {.key = ApiKey::ApiVersions},
-      // either
+      // Either of the two permissions is enough for CreateTopics.
       {.key = ApiKey::CreateTopics, .cluster = Create, .topic = Create, .by_handler = true},
-      // either
+      // Either of the two permissions is enough for DeleteTopics.
       {.key = ApiKey::DeleteTopics, .cluster = Delete, .topic = Delete, .by_handler = true},
       {.key = ApiKey::DeleteRecords, .topic = Delete},
-      // without an id: the cluster, or any one topic
+      // Without a transactional id, the permission on the cluster or on any one topic is enough.
       {.key = ApiKey::InitProducerId,
        .cluster = IdempotentWrite,
        .transactional_id = Write,
        .topic = Write,
        .by_handler = true},
-      // either
+      // Either of the two permissions is enough for OffsetForLeaderEpoch.
       {.key = ApiKey::OffsetForLeaderEpoch,
        .cluster = ClusterAction,
        .topic = Describe,
@@ -73,13 +73,13 @@ constexpr auto rights_by_key = [] {
       {.key = ApiKey::DescribeLogDirs, .cluster = Describe},
       {.key = ApiKey::SaslAuthenticate},
       {.key = ApiKey::CreatePartitions, .topic = Alter},
-      // only for another owner
+      // The permission is needed only to create a token for another owner.
       {.key = ApiKey::CreateDelegationToken, .user = CreateTokens, .by_handler = true},
-      // its owner or a renewer
+      // Only the token's owner or a renewer may renew it.
       {.key = ApiKey::RenewDelegationToken, .by_handler = true},
-      // its owner or a renewer
+      // Only the token's owner or a renewer may expire it.
       {.key = ApiKey::ExpireDelegationToken, .by_handler = true},
-      // either; nothing for its owner, its requester or a renewer
+      // Either permission is enough. The token's owner, requester and renewers need none.
       {.key = ApiKey::DescribeDelegationToken,
        .delegation_token = Describe,
        .user = DescribeTokens,
@@ -153,7 +153,7 @@ constexpr auto rights_by_key = [] {
 }();
 static_assert(std::ranges::is_sorted(rights_by_key, {}, &ApiRights::key));
 
-// Where only nodes ask, or administrators.
+// These rows replace the table's for a controller's listener, and for a request between brokers.
 constexpr ApiRights fetch_of_metadata{.key = ApiKey::Fetch, .cluster = AclOperation::ClusterAction};
 constexpr ApiRights describe_controllers{.key = ApiKey::DescribeCluster,
                                          .cluster = AclOperation::Alter};

@@ -1,8 +1,8 @@
-// What each API needs: its operation on each kind of resource that a request can name.
+// The permissions that each API needs: an operation on each type of resource in its request.
 //
-// Rights on the cluster, a transactional id or a group are checked in this order before the handler
-// runs, and refuse the whole request. Topics are refused one by one by the handler, which serves the
-// rest. In a row that is `by_handler`, it checks the other resources, too.
+// Permissions on the cluster, a transactional id and a group are checked in this order before the
+// handler runs, and a denial refuses the whole request. The handler checks topics one by one, and
+// serves the allowed ones. If `by_handler` is set, the handler also checks the other resources.
 #pragma once
 
 #include <cstdint>
@@ -17,18 +17,19 @@ struct ApiRights {
 
   ApiKey key{};
   AclOperation cluster = none;
-  AclOperation or_cluster = none;  // will do instead
+  // An operation on the cluster that is accepted instead of `cluster`.
+  AclOperation or_cluster = none;
   AclOperation transactional_id = none;
   AclOperation group = none;
   AclOperation topic = none;
   AclOperation delegation_token = none;
-  AclOperation user = none;  // the owner of a token
+  AclOperation user = none;  // The user resource is the owner of a delegation token.
   bool by_handler = false;
 
   AclOperation on(ResourceType type) const;
 };
 
-// Null for an API without a row.
+// Returns the permissions that an API needs, or null if the table does not have the API.
 const ApiRights* find_rights(ApiKey key, int16_t version, bool on_controller_listener);
 
 }  // namespace kafka

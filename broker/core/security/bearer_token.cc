@@ -25,18 +25,19 @@ std::unexpected<BearerRefusal> refused(std::string cause) {
   return std::unexpected(BearerRefusal{std::move(cause)});
 }
 
-// Never copy the result: that recurses as deep as its sender likes.
+// Parses a token's header or claims. Never copy the result: copying is recursive, and the sender
+// chooses the depth.
 Json parse_part(std::string_view part) {
   return Json::parse(from_base64url(part).value_or(""), nullptr, false);
 }
 
-// Null if it is missing, or no text.
+// Returns a string member of the object, or null if it is missing or not a string.
 const std::string* text_member(const Json& object, const std::string& name) {
   const auto found = object.find(name);
   return found != object.end() ? found->get_ptr<const std::string*>() : nullptr;
 }
 
-// The texts in a member that is one text or a list.
+// Returns the strings in a member that is either one string or a list.
 std::vector<std::string> texts_of_member(const Json& object, const std::string& name) {
   std::vector<std::string> texts;
   const auto found = object.find(name);
@@ -51,7 +52,7 @@ std::vector<std::string> texts_of_member(const Json& object, const std::string& 
 }
 
 Checked<std::optional<int64_t>> time_claim_ms(const Json& claims, const std::string& name) {
-  constexpr double far_ms = 4e18;  // leaves room to add and subtract
+  constexpr double far_ms = 4e18;  // Clamping to this value leaves room for arithmetic in int64_t.
   const auto found = claims.find(name);
   if (found == claims.end()) {
     return std::nullopt;
@@ -104,7 +105,7 @@ Checked<> check_signature(std::string_view token, const Json& header, const Bear
              : refused("the provider's key has not signed the token");
 }
 
-// Returns when it expires.
+// Checks the token's time claims, and returns its expiry time.
 Checked<int64_t> check_times(const Json& claims, const BearerRules& rules, int64_t wall_ms) {
   const bool is_signed = rules.keys != nullptr;
   const auto expires_ms = TRY(time_claim_ms(claims, "exp"));
@@ -130,7 +131,7 @@ Checked<> check_parties(const Json& claims, const BearerRules& rules) {
   if (!rules.issuer.empty() && (issuer == nullptr || *issuer != rules.issuer)) {
     return refused("the token's claim iss is not sasl.oauthbearer.expected.issuer");
   }
-  // A token that is meant for somebody is refused by whoever has no name (RFC 7519, 4.1.3).
+  // A token with an audience is refused if the broker expects no audience (RFC 7519, 4.1.3).
   const std::vector<std::string> audiences = texts_of_member(claims, "aud");
   if ((claims.contains("aud") || !rules.audiences.empty()) &&
       std::ranges::find_first_of(audiences, rules.audiences) == audiences.end()) {
@@ -155,7 +156,7 @@ Checked<> check_scope(const Json& claims, const BearerRules& rules) {
   return {};
 }
 
-// "|a|b": the first character separates the items.
+// Parses a list such as "|a|b", whose first character is the separator.
 Json list_claim(std::string_view text) {
   Json items = Json::array();
   for (size_t at = 1; text.size() > 1 && at <= text.size();) {
@@ -193,7 +194,7 @@ std::expected<Bearer, BearerRefusal> check_bearer_token(std::string_view token,
   if (user == nullptr || trim(*user).empty()) {
     return web_token::refused("the token names no user in its claim " + rules.user_claim);
   }
-  // The name goes into answers and records, whose texts have a limit.
+  // The user's name goes into responses and records, whose strings have a length limit.
   if (user->size() > bearer_user_bytes_max) {
     return web_token::refused(
         fmt::format("the user's name has more than {} bytes", bearer_user_bytes_max));

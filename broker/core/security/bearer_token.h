@@ -24,15 +24,17 @@ namespace kafka {
 inline constexpr size_t bearer_user_bytes_max = 4096;
 
 struct BearerRules {
-  // The provider's keys of this moment. Without the function, tokens are unsigned.
+  // Returns the identity provider's current keys. If this is unset, tokens must be unsigned.
   std::function<Result<std::vector<JsonWebKey>>()> keys;
-  std::function<void()> on_unknown_key;  // the provider may have a new one
+  // Called for a token with an unknown key, because the provider may have added a key.
+  std::function<void()> on_unknown_key;
   std::string user_claim = "sub";
   std::string scope_claim = "scope";
   int64_t clock_skew_ms = 0;
-  std::vector<std::string> required_scope;  // of unsigned tokens
-  std::vector<std::string> audiences;       // a signed token must name one of them
-  std::string issuer;                       // of signed tokens; empty: any
+  std::vector<std::string> required_scope;  // The scope items that an unsigned token must have.
+  std::vector<std::string> audiences;       // A signed token must name one of these audiences.
+  // The issuer that a signed token must name. If it is empty, any issuer is accepted.
+  std::string issuer;
 };
 
 struct Bearer {
@@ -41,18 +43,19 @@ struct Bearer {
 };
 
 struct BearerRefusal {
-  std::string cause;  // for the log; it quotes nothing of the token
+  std::string cause;  // The reason for the log. It quotes nothing from the token.
   bool lacks_scope = false;
 };
 
 std::expected<Bearer, BearerRefusal> check_bearer_token(std::string_view token,
                                                         const BearerRules& rules, int64_t wall_ms);
 
-// What a token says of itself, unchecked. Nothing if it is no JSON Web Token with that claim.
+// Returns a token's claim "exp" in milliseconds, without verifying the token. Returns nullopt if
+// the token is not a JSON Web Token with that claim.
 std::optional<int64_t> expiry_of_bearer_token(std::string_view token);
 
-// From the JAAS options unsecuredLoginStringClaim_NAME, ...NumberClaim_NAME, ...ListClaim_NAME and
-// ...LifetimeSeconds.
+// Builds a token from the JAAS options unsecuredLoginStringClaim_NAME, ...NumberClaim_NAME,
+// ...ListClaim_NAME and ...LifetimeSeconds.
 Result<std::string> make_unsigned_token(const std::map<std::string, std::string>& options,
                                         int64_t wall_ms);
 

@@ -58,7 +58,7 @@ std::string attribute_in_name(const X509_NAME_ENTRY* entry) {
 
 }  // namespace
 
-// The last name comes first, but the parts of one name keep their order.
+// The names are written in reverse order, but the attributes within one name keep their order.
 std::string subject_of(const x509_st& certificate) {
   const X509_NAME* name = X509_get_subject_name(&certificate);
   int set_before = -1;
@@ -89,7 +89,7 @@ std::vector<std::string> alternative_names_of(const x509_st& certificate) {
 }
 
 std::optional<std::string> weakness_of(x509_st& certificate) {
-  constexpr int strong_bits = 112;  // RSA of 2048 bits
+  constexpr int strong_bits = 112;  // This is the security strength of a 2048-bit RSA key.
   int hash = NID_undef;
   int hash_bits = strong_bits;
   X509_get_signature_info(&certificate, &hash, nullptr, &hash_bits, nullptr);

@@ -14,7 +14,7 @@
 namespace kafka {
 namespace {
 
-// Lenient is what a writer means who leaves out quotes: a word is anything up to a blank or a sign.
+// Lenient accepts values without quotes: a word then ends only at white space or one of =;{}"'.
 enum class JaasSyntax : uint8_t { Inline, File, Lenient };
 
 class JaasParser {
@@ -187,7 +187,7 @@ class JaasParser {
   JaasSyntax syntax_;
 };
 
-// Java's reading, if it has one.
+// Parses the text as Java does, or leniently if Java would refuse it. Warns if the two differ.
 template <class Parsed>
 Result<Parsed> read_jaas(std::string_view text, JaasSyntax syntax,
                          Result<Parsed> (JaasParser::*part)(), const Warn& warn) {
@@ -204,7 +204,8 @@ Result<Parsed> read_jaas(std::string_view text, JaasSyntax syntax,
   return javas ? javas : meant;
 }
 
-// ${{...}} and a ${ without its end stay as they are. Nothing: a property is not set.
+// Replaces each ${NAME} with that system property, or returns nullopt if one is not set. ${{...}}
+// and an unclosed ${ stay unchanged.
 std::optional<std::string> with_properties(std::string_view value,
                                            const SystemProperties& properties) {
   std::string expanded;

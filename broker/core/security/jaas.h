@@ -3,12 +3,12 @@
 //   module := CLASS (required | requisite | sufficient | optional) (NAME=VALUE)* ;
 //   file   := (SECTION { module* } ;)*
 //
-// A value is a word, or text in quotes with backslash escapes, which ends with its line at the
-// latest. Comments are Java's, and a single / also begins one. In a file, ${NAME} in a value stands
-// for a system property.
+// A value is a word, or quoted text with backslash escapes. The end of the line also ends a quote.
+// Comments are as in Java, and a single / also begins one. In a file, ${NAME} in a value stands for
+// a system property.
 //
-// Where Java refuses a text because a number or a path lacks its quotes, it is read with a warning.
-// An error names its line or option and never quotes a value, which may be a password.
+// Java refuses a number or a path without quotes, but this parser accepts it with a warning. An
+// error names its line or option and never quotes a value, which may be a password.
 #pragma once
 
 #include <map>
@@ -33,10 +33,10 @@ struct JaasModule {
 
 using JaasSections = std::map<std::string, std::vector<JaasModule>>;
 
-// The value of sasl.jaas.config: exactly one module.
+// Parses the value of sasl.jaas.config, which must have exactly one module.
 Result<JaasModule> parse_jaas_module(std::string_view text, const Warn& warn);
 
-// A section without modules is left out.
+// Parses a JAAS file, and leaves out sections without modules.
 Result<JaasSections> parse_jaas_file(std::string_view text, const SystemProperties& properties,
                                      const Warn& warn);
 

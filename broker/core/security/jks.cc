@@ -40,7 +40,7 @@ Result<std::string> jceks_key(const X509_ALGOR& algorithm, std::string_view seal
   constexpr size_t half_bytes = 4;
   constexpr size_t md5_bytes = 16;
   constexpr size_t key_bytes = 24;
-  constexpr long rounds_max = 5'000'000;  // as in Java
+  constexpr long rounds_max = 5'000'000;  // Java has the same limit on iterations.
   const std::unique_ptr<PBEPARAM, decltype(&PBEPARAM_free)> given(
       static_cast<PBEPARAM*>(ASN1_TYPE_unpack_sequence(PBEPARAM_it(), algorithm.parameter)),
       PBEPARAM_free);
@@ -135,7 +135,7 @@ Result<std::vector<JksEntry>> read_jks(std::string_view bytes, std::string_view 
     return fail(ErrorCode::InvalidConfig, "the password is wrong, or the file is damaged");
   }
   Reader reader(kafka::bytes_of(entries));
-  (void)reader.number<int64_t>();  // magic and version
+  (void)reader.number<int64_t>();  // Skip the magic number and the version.
   std::vector<JksEntry> content;
   for (auto left = reader.number<uint32_t>(); left > 0 && reader.ok(); --left) {
     const auto kind = reader.number<int32_t>();

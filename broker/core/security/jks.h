@@ -6,8 +6,8 @@
 //   certificate := string "X.509", blob DER
 //   key         := an EncryptedPrivateKeyInfo of salt (20 bytes), PKCS#8 xor stream, SHA-1(password, PKCS#8)
 //
-// Strings have 16-bit lengths and blobs 32-bit. Passwords are hashed as UTF-16. Each 20 bytes of the
-// stream are SHA-1(password, the 20 before), beginning with the salt.
+// Strings have 16-bit lengths, and blobs have 32-bit lengths. Passwords are hashed as UTF-16. Each
+// 20-byte block of the key stream is SHA-1(password, previous block), starting from the salt.
 //
 // JCEKS begins with CECECECE, and encrypts keys with triple DES. Each half of an 8-byte salt gives
 // 16 bytes of the cipher's key and vector: h = MD5(h, password in ASCII), repeated.
@@ -23,8 +23,9 @@ namespace kafka {
 
 struct JksEntry {
   std::string alias;
-  std::string key;                 // PKCS#8; empty: it has none, or it was not read
-  std::vector<std::string> chain;  // DER
+  // The private key in PKCS#8. It is empty if the entry has none, or if it was not read.
+  std::string key;
+  std::vector<std::string> chain;  // The certificates, each in DER.
 };
 
 bool is_jks(std::string_view bytes);

@@ -20,11 +20,11 @@ namespace kafka {
 namespace {
 namespace web_keys {
 
-constexpr int rsa_bits_min = 2048;  // RFC 7518, 3.3
+constexpr int rsa_bits_min = 2048;  // RFC 7518, section 3.3, requires this size.
 
 struct Algorithm {
   std::string_view name;
-  std::string_view curve;  // empty: RSA
+  std::string_view curve;  // Empty for an RSA algorithm.
   jwt::verify_func_t verify;
 };
 
@@ -42,7 +42,7 @@ auto owned(Object* object, void (*free)(Object*)) {
   return std::unique_ptr<Object, void (*)(Object*)>(object, free);
 }
 
-// Empty if it is missing, or no text.
+// Returns a string member of the key, or an empty string if it is missing or not a string.
 std::string member(const nlohmann::json& key, const char* name) {
   const auto found = key.find(name);
   return found != key.end() && found->is_string() ? found->get<std::string>() : "";
@@ -58,7 +58,7 @@ auto number_member(const nlohmann::json& key, const char* name) {
                BN_free);
 }
 
-// Empty if the parameters make no key.
+// Returns a public key in PEM, or an empty string if the parameters are not a valid key.
 std::string pem_of(const char* type, OSSL_PARAM_BLD* builder) {
   const auto parameters = owned(OSSL_PARAM_BLD_to_param(builder), OSSL_PARAM_free);
   const auto context = owned(EVP_PKEY_CTX_new_from_name(nullptr, type, nullptr), EVP_PKEY_CTX_free);
@@ -100,7 +100,7 @@ std::string curve_pem(const nlohmann::json& key, const std::string& curve) {
   return is_fit ? pem_of("EC", builder.get()) : "";
 }
 
-// If the key does not state it, it follows from the first certificate of "x5c".
+// Returns the key's thumbprint `name`. If it is missing, hashes the first certificate of "x5c".
 std::string thumbprint(const nlohmann::json& key, const char* name, const EVP_MD* algorithm) {
   const auto chain = key.find("x5c");
   if (key.contains(name) || chain == key.end() || chain->empty() || !chain->front().is_string()) {
@@ -134,7 +134,7 @@ std::optional<JsonWebKey> usable_key(const nlohmann::json& entry) {
   }
   if (!key.algorithms.empty()) {
     key.pem = curve.empty() ? rsa_pem(entry) : curve_pem(entry, curve);
-    ERR_clear_error();  // or TLS would take them for its own
+    ERR_clear_error();  // Otherwise TLS code on this thread would see these errors as its own.
   }
   return key.pem.empty() ? std::nullopt : std::optional(std::move(key));
 }
@@ -159,7 +159,7 @@ Result<std::vector<JsonWebKey>> parse_json_web_keys(std::string_view text) {
 
 bool has_signed(const JsonWebKey& key, std::string_view algorithm, std::string_view text,
                 std::string_view signature) {
-  // The library does not check its base64, so it gets only what this file wrote.
+  // cpp-jwt does not validate base64, so the signature is decoded and encoded again here.
   const auto bytes = from_base64url(signature);
   if (!bytes || std::ranges::count(key.algorithms, algorithm) == 0) {
     return false;

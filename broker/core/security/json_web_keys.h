@@ -12,22 +12,24 @@
 namespace kafka {
 
 struct JsonWebKey {
-  std::string id;                       // "kid"; may be empty
-  std::vector<std::string> algorithms;  // that it may check: RS256, ES256, ...
+  std::string id;                       // The member "kid", which may be empty.
+  std::vector<std::string> algorithms;  // The algorithms that this key may verify, such as RS256.
   std::string pem;
-  // Of the key's certificate, in base64url: "x5t" and "x5t#S256". They may be empty.
+  // The hashes "x5t" and "x5t#S256" of the key's certificate, in base64url. They may be empty.
   std::string sha1_thumbprint;
   std::string sha256_thumbprint;
 };
 
-// Keeps the keys for signatures that are RSA of 2048 bits or more, or on P-256, P-384 or P-521.
+// Parses a key set. It keeps only signing keys that are RSA with at least 2048 bits, or that use
+// the curve P-256, P-384 or P-521.
 Result<std::vector<JsonWebKey>> parse_json_web_keys(std::string_view text);
 
-// `signature` is in base64url. False also for an algorithm that is not the key's.
+// Verifies the base64url `signature` of `text`. Also returns false if the key does not allow
+// `algorithm`.
 bool has_signed(const JsonWebKey& key, std::string_view algorithm, std::string_view text,
                 std::string_view signature);
 
-// Base64url without padding, in which tokens and keys are written.
+// These convert to and from base64url without padding, the encoding of tokens and keys.
 std::string to_base64url(std::string_view bytes);
 std::optional<std::string> from_base64url(std::string_view text);
 

@@ -33,7 +33,8 @@ Result<Certificate> owned_certificate(X509* read) {
   return Certificate(read, X509_free);
 }
 
-// Java 8 and OpenSSL 1 encrypt with RC2 and DES, which only the legacy provider has.
+// Calls `decrypt`, and after a failure once more with OpenSSL's legacy provider. Java 8 and OpenSSL
+// 1 encrypt with RC2 and DES, which only that provider has.
 Result<> decrypt_with_any_cipher(const std::function<bool()>& decrypt, const std::string& failure) {
   bool is_open = decrypt();
   const bool has_ciphers = is_open || OSSL_PROVIDER_try_load(nullptr, "legacy", 1) != nullptr;
@@ -48,7 +49,7 @@ Result<> decrypt_with_any_cipher(const std::function<bool()>& decrypt, const std
 
 // --- PEM
 
-// Java takes any blanks in the base64, and OpenSSL wants lines.
+// Rebuilds a PEM block with 64-character lines, which OpenSSL needs. Java accepts any white space.
 std::string pem_block(const std::string& label, const std::string& headers, std::string base64) {
   constexpr size_t line_bytes = 64;
   std::erase_if(base64, [](unsigned char c) { return std::isspace(c) != 0; });
@@ -88,7 +89,7 @@ class Pkcs12Reader {
       TRY(read_part(*sk_PKCS7_value(parts.get(), at)));
     }
     for (const Entry& entry : certificates_) {
-      // A store with one key need not say which certificate is the key's: it is the first.
+      // A store with one key may omit key ids. Its first certificate then belongs to the key.
       const bool is_first = &entry == &certificates_.front();
       const bool has_key = std::ranges::count(key_ids_, entry.key_id) > 0;
       if (entry.is_marked || (has_key && (!entry.key_id.empty() || is_first))) {
@@ -109,10 +110,10 @@ class Pkcs12Reader {
   struct Entry {
     Certificate certificate;
     std::string key_id;
-    bool is_marked = false;  // by keytool, as trusted
+    bool is_marked = false;  // Whether keytool has marked the certificate as trusted.
   };
 
-  // An empty password has two encodings.
+  // Verifies the store password. PKCS12 has two encodings of an empty password, so both are tried.
   Result<> check_password(PKCS12& file) {
     password_ = passwords_.store ? passwords_.store->c_str() : nullptr;
     if (password_ == nullptr || PKCS12_mac_present(&file) == 0 ||
@@ -187,7 +188,8 @@ class Pkcs12Reader {
     return {};
   }
 
-  // The file has its certificates in any order, and others among them.
+  // Builds the key's certificate chain. The file may list certificates in any order, including
+  // unrelated ones.
   std::vector<Certificate> chain_of(const EVP_PKEY& key) const {
     std::vector<Certificate> chain;
     const auto is_next = [&](const Certificate& other) {

@@ -1,7 +1,8 @@
 // KeyStore: private keys and trusted certificates, from a file in PEM, PKCS12, JKS or JCEKS.
 //
-// The content tells the format, not ssl.keystore.type: keytool writes PKCS12 into files named .jks.
-// Pure: bytes in, OpenSSL's objects out. Each error and warning is the end of a sentence.
+// The format is detected from the content, not from ssl.keystore.type, because keytool writes
+// PKCS12 into files named .jks. Pure: bytes in, OpenSSL's objects out. Each error and warning is a
+// clause that the caller puts after the store's name.
 #pragma once
 
 #include <memory>
@@ -22,24 +23,26 @@ struct KeyStore {
   struct Identity {
     std::string alias;
     std::shared_ptr<evp_pkey_st> key;
-    std::vector<Certificate> chain;  // the one that belongs to the key is first
+    std::vector<Certificate> chain;  // The key's own certificate comes first.
   };
 
-  std::vector<Identity> identities;  // none without a key password
-  // Whom Java trusts if this is a trust store. Of a key's chain that is only the first certificate,
-  // except in PEM.
+  std::vector<Identity> identities;  // Empty if no key password was given.
+  // The certificates that Java trusts if this is a trust store. From a key's chain, it trusts only
+  // the first certificate, except in a PEM file.
   std::vector<Certificate> trusted;
 };
 
 struct StorePasswords {
-  std::optional<std::string> store;  // none: what is not encrypted is read, and nothing is checked
-  std::optional<std::string> key;    // none, as for a trust store: no key is read
+  // Without a store password, only unencrypted parts are read, and integrity is not checked.
+  std::optional<std::string> store;
+  // Without a key password, as for a trust store, no private key is read.
+  std::optional<std::string> key;
 };
 
 Result<KeyStore> read_key_store(std::string_view bytes, const StorePasswords& passwords,
                                 const Warn& warn);
 
-// The text may have lost its line ends, as a value in a properties file has.
+// Reads PEM text. Its line ends may be missing, as in a value from a properties file.
 Result<KeyStore> read_pem(std::string_view text, const StorePasswords& passwords, const Warn& warn);
 
 }  // namespace kafka

@@ -29,7 +29,7 @@ bool is_in_store(X509_STORE_CTX& check, const X509& certificate) {
                    [&](const X509& other) { return X509_cmp(&other, &certificate) == 0; });
 }
 
-// A key usage that is missing has all bits.
+// Whether a certificate may sign others. OpenSSL reports a missing key usage as all bits set.
 bool may_sign(X509& authority) {
   return X509_get_version(&authority) < X509_VERSION_3 ||
          ((X509_get_extension_flags(&authority) & EXFLAG_CA) != 0 &&
@@ -42,7 +42,8 @@ bool is_signed_by_store(X509_STORE_CTX& check, X509& certificate) {
   });
 }
 
-// Among namesakes, OpenSSL alone takes the first whose key has the right type.
+// Finds the issuer whose key signed the certificate. Among issuers with the same name, OpenSSL
+// alone would take the first whose key has the right type.
 int find_issuer(X509** issuer, X509_STORE_CTX* check, X509* certificate) {
   const int found = X509_STORE_CTX_get1_issuer(issuer, check, certificate);
   if (found != 1 || X509_cmp(*issuer, certificate) == 0) {
@@ -81,10 +82,11 @@ bool lacks_name(const X509& certificate) {
          (names < 0 || X509_EXTENSION_get_critical(X509_get_ext(&certificate, names)) == 0);
 }
 
-// To a certificate of the chain that OpenSSL has accepted.
+// Returns the error that Java would raise for a certificate that OpenSSL has accepted, or
+// X509_V_OK.
 int objection(X509_STORE_CTX& check, X509& certificate) {
-  constexpr int key_strength_min = 80;        // RSA of 1024 bits
-  constexpr int signature_strength_min = 63;  // SHA-1
+  constexpr int key_strength_min = 80;        // The security strength of a 1024-bit RSA key.
+  constexpr int signature_strength_min = 63;  // The security strength of SHA-1.
   const bool is_holder = X509_STORE_CTX_get_error_depth(&check) == 0;
   const EVP_PKEY* key = X509_get0_pubkey(&certificate);
   if (key == nullptr || EVP_PKEY_get_security_bits(key) < key_strength_min) {
@@ -104,7 +106,7 @@ int objection(X509_STORE_CTX& check, X509& certificate) {
   if (strength < signature_strength_min) {
     return X509_V_ERR_CA_MD_TOO_WEAK;
   }
-  // Null while OpenSSL completes this side's own chain.
+  // The session is null while OpenSSL builds this side's own chain.
   const auto* session = static_cast<const SSL*>(
       X509_STORE_CTX_get_ex_data(&check, SSL_get_ex_data_X509_STORE_CTX_idx()));
   const bool is_fit =
@@ -114,13 +116,13 @@ int objection(X509_STORE_CTX& check, X509& certificate) {
 
 bool java_overlooks(X509_STORE_CTX& check, X509& certificate, int error) {
   switch (error) {
-    case X509_V_ERR_INVALID_PURPOSE:  // objection() judges it
+    case X509_V_ERR_INVALID_PURPOSE:  // objection() checks the purpose instead.
       return true;
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
       return is_signed_by_store(check, certificate);
     case X509_V_ERR_CERT_HAS_EXPIRED:
     case X509_V_ERR_CERT_NOT_YET_VALID:
-    case X509_V_ERR_INVALID_CA:  // objection() judges it
+    case X509_V_ERR_INVALID_CA:  // objection() checks a CA from the trust store instead.
     case X509_V_ERR_PATH_LENGTH_EXCEEDED:
     case X509_V_ERR_UNHANDLED_CRITICAL_EXTENSION:
       return is_in_store(check, certificate) ||
@@ -130,7 +132,8 @@ bool java_overlooks(X509_STORE_CTX& check, X509& certificate, int error) {
   }
 }
 
-// OpenSSL calls it for each error, and last for each certificate.
+// The verification callback. OpenSSL calls it for each error, and finally once for each
+// certificate.
 int judge(int is_valid, X509_STORE_CTX* check) {
   X509* certificate = X509_STORE_CTX_get_current_cert(check);
   if (certificate == nullptr) {
@@ -151,8 +154,8 @@ int judge(int is_valid, X509_STORE_CTX* check) {
 
 void use_trust(ssl_ctx_st& context, const std::vector<Certificate>& trusted) {
   X509_STORE* store = SSL_CTX_get_cert_store(&context);
-  // A server names whom it trusts, so that a client can choose its certificate, or send none.
-  constexpr int names_bytes_max = 30'000;  // Java's clients read no longer list
+  // A server sends the names of its trusted CAs, so that a client can choose its certificate.
+  constexpr int names_bytes_max = 30'000;  // Java's clients cannot read a longer list of names.
   int names_bytes = 0;
   for (const Certificate& certificate : trusted) {
     X509_STORE_add_cert(store, certificate.get());
@@ -165,7 +168,8 @@ void use_trust(ssl_ctx_st& context, const std::vector<Certificate>& trusted) {
   X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
   X509_STORE_set_get_issuer(store, peer_trust::find_issuer);
   X509_STORE_set_verify_cb(store, peer_trust::judge);
-  X509_VERIFY_PARAM_set_auth_level(SSL_CTX_get0_param(&context), 0);  // objection() judges it
+  // objection() checks the strength of keys and signatures instead of OpenSSL.
+  X509_VERIFY_PARAM_set_auth_level(SSL_CTX_get0_param(&context), 0);
 }
 
 void use_system_trust(ssl_ctx_st& context) {

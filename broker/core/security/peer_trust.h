@@ -20,10 +20,10 @@ struct ssl_ctx_st;
 
 namespace kafka {
 
-// Each of them is trusted, root or not.
+// Makes the context trust each of these certificates, even if it is not a root.
 void use_trust(ssl_ctx_st& context, const std::vector<Certificate>& trusted);
 
-// The system's authorities, which sign nothing weak.
+// Makes the context trust the system's certificate authorities, which sign nothing weak.
 void use_system_trust(ssl_ctx_st& context);
 
 }  // namespace kafka

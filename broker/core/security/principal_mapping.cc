@@ -13,7 +13,7 @@
 namespace kafka {
 namespace {
 
-// Java's $1 is RE2's \1. A reference to a group that the pattern lacks stays as it is.
+// Converts a replacement from Java's $1 to RE2's \1. A reference to a missing group stays literal.
 std::string as_rewrite(std::string_view replacement, int groups) {
   std::string rewrite;
   for (size_t at = 0; at < replacement.size(); ++at) {
@@ -28,7 +28,7 @@ std::string as_rewrite(std::string_view replacement, int groups) {
   return rewrite;
 }
 
-// Java's replaceAll(). Unlike RE2, it also replaces an empty match that follows another match.
+// Works like Java's replaceAll(). Unlike RE2, it also replaces an empty match after another match.
 std::string with_all_replaced(const std::string& text, const RE2& pattern,
                               const std::string& rewrite) {
   std::vector<re2::StringPiece> groups(static_cast<size_t>(1 + RE2::MaxSubmatch(rewrite)));

@@ -24,12 +24,12 @@ class PrincipalMapping {
  public:
   static Result<PrincipalMapping> parse(std::string_view rules);
 
-  // nullopt: no rule matches.
+  // Returns the user's name for a certificate's subject, or nullopt if no rule matches.
   std::optional<std::string> name_for(const std::string& subject) const;
 
  private:
   struct Rule {
-    std::shared_ptr<const re2::RE2> pattern;  // null: DEFAULT
+    std::shared_ptr<const re2::RE2> pattern;  // Null for the rule DEFAULT.
     std::string replacement;
     std::string letter_case;
   };

@@ -155,7 +155,8 @@ Result<std::string> SaslServer::check_password(std::string_view token,
     return sasl_failure(fmt::format("Authentication failed: {} not specified",
                                     user_.empty() ? "username" : "password"));
   }
-  // Hashes have one length, so the time does not tell the password's.
+  // Compare hashes, which have a fixed length, so that timing does not reveal the password's
+  // length.
   const auto known = credentials.passwords.find(user_);
   const bool is_known = known != credentials.passwords.end();
   const bool matches =
@@ -234,7 +235,8 @@ Result<std::string> SaslServer::check_proof(std::string_view token) {
   std::string last;
   std::string nonce;
   std::string proof;
-  // librdkafka before 2.6.1 puts its own nonce before ours once more. Apache Kafka 4 refuses that.
+  // librdkafka before 2.6.1 repeats its own nonce in front of the combined nonce. This broker
+  // accepts that, but Apache Kafka 4 does not.
   if (!RE2::FullMatch(std::string(token), syntax, &last, &nonce, &proof) ||
       (nonce != nonce_ && nonce != client_nonce_ + nonce_)) {
     return invalid_credentials();
@@ -253,7 +255,8 @@ Result<std::string> SaslServer::check_proof(std::string_view token) {
 
 Result<std::string> SaslServer::check_bearer(std::string_view message,
                                              const Credentials& credentials) {
-  // Apache Kafka takes another token here, but then a stranger could keep the broker checking them.
+  // After a refusal, Apache Kafka accepts another token. This broker does not, because an
+  // unauthenticated client could keep it busy checking tokens.
   if (!bearer_refusal_.empty()) {
     return message == bearer_gives_up ? sasl_failure(bearer_refusal_) : invalid_credentials();
   }

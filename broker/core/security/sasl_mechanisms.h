@@ -27,10 +27,12 @@ namespace kafka {
 
 inline constexpr std::string_view plain_mechanism = "PLAIN";
 inline constexpr std::string_view bearer_mechanism = "OAUTHBEARER";
-// A stranger sends it, and parsed JSON is many times larger than its text.
+// Limits an OAUTHBEARER message. An unauthenticated client sends it, and parsed JSON takes many
+// times the memory of its text.
 inline constexpr size_t bearer_message_bytes_max = size_t{64} << 10U;
 
-// As SCRAM credentials number it: 1 for SCRAM-SHA-256, 2 for SCRAM-SHA-512; 0 for any other name.
+// Returns the mechanism's number in SCRAM credentials: 1 for SCRAM-SHA-256, 2 for SCRAM-SHA-512,
+// and 0 for any other name.
 int8_t scram_type_of(std::string_view mechanism);
 
 Bytes salted_password(int8_t scram_type, std::string_view password, const Bytes& salt,
@@ -42,15 +44,15 @@ class SaslClient {
     std::string mechanism;
     std::string user;
     std::string password;
-    bool is_token = false;                              // the user is a delegation token's id
-    std::function<Result<std::string>()> bearer_token;  // asked at each login
-    std::map<std::string, std::string> extensions;      // sent along with it
+    bool is_token = false;  // Whether `user` is the id of a delegation token.
+    std::function<Result<std::string>()> bearer_token;  // Called at each OAUTHBEARER login.
+    std::map<std::string, std::string> extensions;      // Sent together with the bearer token.
   };
 
   SaslClient(Login login, std::string nonce);
 
   Result<std::string> first_token() const;
-  // The next token; nullopt: the client is authenticated.
+  // Returns the client's next token, or nullopt once the client is authenticated.
   Result<std::optional<std::string>> answer(std::string_view challenge);
 
  private:
@@ -58,7 +60,7 @@ class SaslClient {
 
   Login login_;
   std::string nonce_;
-  std::string server_signature_;  // once the proof is made
+  std::string server_signature_;  // The expected signature, set when the client has sent its proof.
   std::string bearer_refusal_;
 };
 
@@ -71,8 +73,8 @@ class SaslServer {
   };
 
   struct Credentials {
-    const std::map<std::string, std::string>& passwords;  // PLAIN's, by user
-    // Null: there is none.
+    const std::map<std::string, std::string>& passwords;  // The passwords for PLAIN, by user name.
+    // These look up a credential, and return null or nullopt if it does not exist.
     std::function<const UserScramCredentialRecord*(int8_t type, const std::string& user)> scram;
     std::function<std::optional<DelegatedLogin>(int8_t type, const std::string& token_id)> token;
     const BearerRules* bearer = nullptr;
@@ -81,15 +83,15 @@ class SaslServer {
 
   SaslServer(std::string mechanism, std::string nonce);
 
-  // The answer to a token. The error's message is what the client is told.
+  // Returns the response to a client's token. An error's message is sent to the client.
   Result<std::string> answer(std::string_view token, const Credentials& credentials);
 
   bool is_complete() const { return is_complete_; }
   const std::string& mechanism() const { return mechanism_; }
-  // Who the client claims to be; it is proven only when the exchange is complete.
+  // The user that the client claims to be. It is proven only when the exchange is complete.
   const std::string& user() const { return user_; }
   bool has_delegation_token() const { return has_delegation_token_; }
-  // When the client's token expires; a password does not.
+  // Returns when the client's token expires, or nullopt for a login with a password.
   std::optional<int64_t> expires_wall_ms() const { return expires_wall_ms_; }
   // Why a token was refused, which the client is not told.
   const std::string& hidden_cause() const { return hidden_cause_; }
@@ -106,9 +108,9 @@ class SaslServer {
   std::string nonce_;
   std::string user_;
   std::string client_nonce_;
-  std::string transcript_;  // SCRAM's first two messages
+  std::string transcript_;  // SCRAM's first two messages, which the signatures cover.
   UserScramCredentialRecord credential_;
-  std::string bearer_refusal_;  // what the client was told
+  std::string bearer_refusal_;  // The OAUTHBEARER error that was sent to the client.
   std::string hidden_cause_;
   std::optional<int64_t> expires_wall_ms_;
   bool has_delegation_token_ = false;

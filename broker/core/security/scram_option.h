@@ -1,4 +1,4 @@
-// The value of `kafka-storage format --add-scram`:
+// Parses the value of `kafka-storage format --add-scram`:
 //
 //   SCRAM-SHA-256=[name=alice,password=secret]
 //   SCRAM-SHA-512=[name=alice,iterations=8192,salt="BASE64",saltedpassword="BASE64"]
@@ -12,7 +12,8 @@
 
 namespace kafka {
 
-// `random` makes the salt if none is given. An error never quotes the text.
+// `random` generates the salt if none is given. An error never quotes the text, which has a
+// password.
 Result<UserScramCredentialRecord> parse_scram_option(const std::string& text, Random& random);
 
 }  // namespace kafka

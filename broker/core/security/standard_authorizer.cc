@@ -12,7 +12,8 @@ std::optional<StandardAuthorizer> StandardAuthorizer::of(const BrokerConfig& con
   }
   StandardAuthorizer authorizer;
   const std::string super_users = config.text("super.users").value_or("");
-  for (const auto part : std::views::split(super_users, ';')) {  // a subject has commas
+  // Semicolons separate the users, because a certificate's subject contains commas.
+  for (const auto part : std::views::split(super_users, ';')) {
     authorizer.super_users_.emplace(trim(std::string_view(part.begin(), part.end())));
   }
   authorizer.allows_without_acl_ =
@@ -36,7 +37,7 @@ StandardAuthorizer::Decision StandardAuthorizer::decide(const AclTable& acls,
   return {AclPermission{match.acl->permission_type} == AclPermission::Allow, match.acl};
 }
 
-// A resource without a name stands for those that no ACL names.
+// The empty resource name stands for all resources that no ACL names.
 bool StandardAuthorizer::allows_some(const AclTable& acls, const Subject& subject,
                                      AclOperation operation, ResourceType type) const {
   return decide(acls, subject, {operation, type, ""}).is_allowed ||

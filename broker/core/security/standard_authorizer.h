@@ -19,7 +19,7 @@ namespace kafka {
 
 class StandardAuthorizer {
  public:
-  // Nothing without authorizer.class.name: then everybody may do everything.
+  // Returns nullopt if authorizer.class.name is not set. Every request is then allowed.
   static std::optional<StandardAuthorizer> of(const BrokerConfig& config);
 
   void note_metadata_loaded() { is_loaded_ = true; }
@@ -29,7 +29,7 @@ class StandardAuthorizer {
 
   struct Decision {
     bool is_allowed = false;
-    const AclTable::Acl* acl = nullptr;  // that decided; null: none did
+    const AclTable::Acl* acl = nullptr;  // The ACL that decided, or null if no ACL did.
   };
   Decision decide(const AclTable& acls, const Subject& subject, const Action& action) const;
   // Whether there is any resource of this type on which the operation is allowed.

@@ -14,7 +14,7 @@
 namespace kafka {
 namespace {
 
-// Java refuses these, whatever a list says.
+// Java refuses these cipher suites even if ssl.cipher.suites lists them.
 constexpr std::string_view no_broken_suites = ":!aNULL:!eNULL:!RC4:!DES:!3DES";
 
 }  // namespace
@@ -43,7 +43,7 @@ Result<> choose_cipher_suites(ssl_ctx_st& context, const std::vector<std::string
     return name.starts_with("TLS_") || name.starts_with("SSL_");
   };
   std::vector<std::string> older;
-  std::vector<std::string> newer;  // of TLS 1.3
+  std::vector<std::string> newer;  // The suites of TLS 1.3, which OpenSSL configures separately.
   for (const std::string& name : names) {
     // Of Java's names, OpenSSL lacks the broken suites and TLS_EMPTY_RENEGOTIATION_INFO_SCSV.
     const std::string own = is_javas(name) ? OPENSSL_cipher_name(name.c_str()) : name;
@@ -59,11 +59,12 @@ Result<> choose_cipher_suites(ssl_ctx_st& context, const std::vector<std::string
   if (!names.empty() && !has_older && !has_newer) {
     return invalid_config("it names no cipher suite that is known and safe");
   }
-  if (!names.empty() && is_javas(names.front())) {  // Java's list covers all versions
+  // In Java, one list covers all TLS versions, so a version without a listed suite is disabled.
+  if (!names.empty() && is_javas(names.front())) {
     SSL_CTX_set_options(&context,
                         (has_newer ? 0 : SSL_OP_NO_TLSv1_3) | (has_older ? 0 : SSL_OP_NO_TLSv1_2));
   }
-  // Such a handshake is slow, so it is only for who asks.
+  // DHE handshakes are slow, so they are enabled only if the list names a DHE suite.
   SSL_CTX_set_dh_auto(&context, (":" + list).contains(":DHE-") ? 1 : 0);
   return {};
 }
@@ -73,7 +74,8 @@ Result<> use_identities(ssl_ctx_st& context, std::vector<KeyStore::Identity> ide
   if (identities.empty()) {
     return invalid_config("it needs a certificate and its private key");
   }
-  // Java takes the first in a hash table of 16 places, and OpenSSL the last that it is given.
+  // Java uses the first key in a hash table of 16 buckets, and OpenSSL uses the last key that it is
+  // given. So sort by bucket, and install the keys in reverse.
   std::ranges::stable_sort(identities, {}, [](const KeyStore::Identity& identity) {
     const auto hash = static_cast<uint32_t>(java_hash(lower_case(identity.alias)));
     return (hash ^ hash >> 16U) % 16;

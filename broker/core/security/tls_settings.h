@@ -1,5 +1,5 @@
-// What the ssl.* properties mean to OpenSSL, for a node and for the tools alike.
-// Each error is the end of a sentence; the caller names the property.
+// Applies the ssl.* properties to OpenSSL, for both nodes and tools. Each error is a clause that
+// the caller puts after the property's name.
 #pragma once
 
 #include <memory>
@@ -15,20 +15,21 @@ struct ssl_st;
 
 namespace kafka {
 
-// It takes this side's own certificate however weak it is, as Java does. A peer's must have 112 bits
-// of strength, unless peer_trust.h says otherwise.
+// Creates a context that accepts its own certificate however weak it is, as Java does. A peer's
+// certificate needs 112 bits of strength, unless peer_trust.h overrides that.
 std::shared_ptr<ssl_ctx_st> new_tls_context(bool is_client);
 
 // `enabled` is ssl.enabled.protocols; `allows_newest` is false for ssl.protocol=TLSv1.2.
 Result<> choose_tls_versions(ssl_ctx_st& context, std::string_view enabled, bool allows_newest);
 
-// Takes Java's names of cipher suites, and OpenSSL's. None: the library's choice.
+// Accepts both Java's and OpenSSL's names of cipher suites. An empty list keeps OpenSSL's default.
 Result<> choose_cipher_suites(ssl_ctx_st& context, const std::vector<std::string>& names);
 
-// Of several keys of one type, it takes the one that Java would.
+// Installs private keys with their chains. Among keys of one type, it chooses the same as Java.
 Result<> use_identities(ssl_ctx_st& context, std::vector<KeyStore::Identity> identities);
 
-// Tells the server which host a client wants. With `must_match`, its certificate must name it.
+// Sends the host name to the server (SNI). With `must_match`, the server's certificate must name
+// that host.
 void set_tls_host(ssl_st& session, const std::string& host, bool must_match);
 
 }  // namespace kafka

@@ -9,8 +9,9 @@ namespace kafka {
 
 struct CoordinatorWrites {
   Codec codec = Codec::None;
-  int32_t linger_ms = 0;        // how long records wait for others, to share a batch
-  int32_t timeout_ms = 30'000;  // for the high watermark, unless a record has its own timeout
+  int32_t linger_ms = 0;  // how long records wait for others, to share a batch
+  // How long a write waits for the high watermark, unless a record has its own timeout.
+  int32_t timeout_ms = 30'000;
 };
 
 }  // namespace kafka

@@ -14,7 +14,7 @@ namespace {
 struct KeyedTopic {
   std::string_view name;
   std::string_view logger;
-  std::string_view loss;  // after a restart with another partition count
+  std::string_view loss;  // What a restart with another partition count loses, for the warning.
 };
 
 constexpr std::array<KeyedTopic, 3> keyed_topics = {{

@@ -11,8 +11,8 @@ namespace kafka {
 
 namespace {
 
-// Clients choose group ids, and one that is not UTF-8 would fail the whole scrape. The hash keeps two
-// values apart that printable() shortens to the same.
+// Appends an escaped label value. Clients choose group ids, and one that is not UTF-8 would fail
+// the whole scrape. The hash distinguishes values for which printable() returns the same text.
 void append_label_value(std::string_view value, std::string& out) {
   const std::string shown = printable(value);
   for (const char character : shown) {

@@ -11,12 +11,12 @@ namespace kafka {
 
 using MetricLabels = std::initializer_list<std::pair<std::string_view, std::string_view>>;
 
-// The samples of one name.
+// MetricFamily: all samples of one metric name.
 class MetricFamily {
  public:
   MetricFamily(std::string_view name, std::string_view type, std::string_view help);
 
-  // `suffix` is for a summary's _count and _sum.
+  // Adds a sample. `suffix` is for a summary's _count and _sum.
   void add(auto value, MetricLabels labels = {}, std::string_view suffix = {}) {
     add_sample(static_cast<double>(value), labels, suffix);
   }
@@ -31,7 +31,7 @@ class MetricFamily {
   std::string samples_;
 };
 
-// A family lives as long as its Exposition.
+// A MetricFamily that this class returns is valid as long as the Exposition.
 class Exposition {
  public:
   static constexpr std::string_view content_type = "text/plain; version=0.0.4; charset=utf-8";
@@ -45,12 +45,13 @@ class Exposition {
   MetricFamily& summary(std::string_view name, std::string_view help) {
     return families_.emplace_back(name, "summary", help);
   }
-  // For a gauge whose customary name ends in _count: Prometheus keeps that for summaries.
+  // Adds a gauge whose customary name ends in _count, a suffix that Prometheus reserves for
+  // summaries.
   MetricFamily& untyped(std::string_view name, std::string_view help) {
     return families_.emplace_back(name, "untyped", help);
   }
 
-  // Without the families that have no sample.
+  // Returns the page. Families without samples are left out.
   std::string text() const;
 
  private:

@@ -45,7 +45,7 @@ void ask_high_watermarks(Node& node, const std::set<TopicPartition>& partitions,
   constexpr int64_t timeout_ms = 2000;
   constexpr int64_t latest = -1;
   const auto survey = std::make_shared<WatermarkSurvey>(WatermarkSurvey{.done = std::move(done)});
-  std::map<int32_t, ListOffsetsRequest> requests;  // by leader
+  std::map<int32_t, ListOffsetsRequest> requests;  // One request for each leader's broker id.
   for (const TopicPartition& wanted : partitions) {
     const Partition* here = node.replicas().find(wanted.topic, wanted.partition);
     if (here != nullptr && here->is_leader()) {
@@ -64,7 +64,7 @@ void ask_high_watermarks(Node& node, const std::set<TopicPartition>& partitions,
     survey->done(survey->found);
   }
   for (auto& [leader, request] : requests) {
-    request.replica_id = -1;  // as a consumer
+    request.replica_id = -1;  // Ask as a consumer, which gets the high watermark.
     ask_broker<ListOffsetsRequest, ListOffsetsResponse>(
         node, node.image().broker(leader), "metrics", request, timeout_ms,
         [survey, id = leader](const Result<ListOffsetsResponse>& got) { survey->take(id, got); });

@@ -1,5 +1,5 @@
-// The high watermarks of partitions, from their leaders. A group's lag needs them, and the group's
-// coordinator may have no replica of a partition, or one that is behind.
+// Requests the high watermarks of partitions from their leaders. A group's lag needs them, and the
+// group's coordinator may have no replica of a partition, or only one that lags.
 #pragma once
 
 #include <cstdint>

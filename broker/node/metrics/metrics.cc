@@ -71,7 +71,7 @@ void Metrics::scrape(HttpEndpoint::Send send) {
   }
   waiting_.push_back(std::move(send));
   if (waiting_.size() > HttpEndpoint::clients_max) {
-    waiting_.pop_front();  // its connection has given way
+    waiting_.pop_front();  // The endpoint has already closed the oldest scrape's connection.
   } else if (waiting_.size() == 1) {
     ask_high_watermarks(
         *parts_.node,

@@ -1,12 +1,12 @@
-// Metrics: what a node counts for Prometheus, and the port on which it is scraped. A node has them
-// only if kraftlab.metrics.port is set.
+// Metrics: what a node counts for Prometheus, and the port on which it is scraped. A node has this
+// object only if kraftlab.metrics.port is set.
 //
 // A name is that of Apache Kafka's MBean, as the JMX exporter's usual rules write it:
 //
 //   kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec,topic=T
 //   kafka_server_brokertopicmetrics_bytesin_total{topic="T"}
 //
-// Apache Kafka has no MBean for a group's offsets, so these have the names of kafka_exporter.
+// Apache Kafka has no MBean for a group's offsets, so those metrics use kafka_exporter's names.
 // Manual: notes/manual/metrics.md
 #pragma once
 
@@ -30,8 +30,8 @@ struct NodeParts;
 
 class Metrics {
  public:
-  // A page is served again for this many times as long as it took to make. So scrapers get at most
-  // a tenth of the core thread.
+  // A page is cached for this multiple of the time that it took to build. So scrapers use at most a
+  // tenth of the core thread.
   static constexpr int64_t page_life_factor = 9;
 
   explicit Metrics(NodeParts& parts);
@@ -57,14 +57,15 @@ class Metrics {
   int64_t isr_shrinks_ = 0;
   int64_t isr_expands_ = 0;
   int64_t unclean_elections_ = 0;
-  std::set<TopicIdPartition> recovering_;  // after an unclean election
+  // The partitions whose leader is recovering after an unclean election.
+  std::set<TopicIdPartition> recovering_;
   int64_t started_wall_ms_;
   int64_t started_us_;
   int64_t event_began_us_;
   int64_t busy_us_ = 0;
   std::shared_ptr<const std::string> page_;
   int64_t page_expires_us_ = 0;
-  std::deque<HttpEndpoint::Send> waiting_;  // for the next page
+  std::deque<HttpEndpoint::Send> waiting_;  // The scrapes that wait for the next page.
   HttpEndpoint endpoint_;
 };
 

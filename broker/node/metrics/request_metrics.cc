@@ -11,7 +11,7 @@ namespace kafka {
 
 namespace {
 
-// Dashboards ask for these spellings.
+// Existing dashboards select the quantiles by exactly these labels.
 constexpr std::array<std::pair<std::string_view, double>, 6> request_time_quantiles = {
     {{"0.50", 0.5},
      {"0.75", 0.75},
@@ -56,7 +56,8 @@ void RequestMetrics::end(const ReplyTo& request) {
   }
   const double took_ms = static_cast<double>(clock_us_() - open.mapped().began_us) / 1000;
   const auto key = static_cast<ApiKey>(request.api_key);
-  // ApiVersions is answered in any version, and a client must not be able to add 65,536 series.
+  // Unknown versions count as 0. ApiVersions accepts any version, so a client could otherwise add
+  // 65,536 series.
   const bool is_known = api_info(key).described.contains(request.api_version);
   const int16_t version = is_known ? request.api_version : int16_t{0};
   const auto count = [&](std::string_view api_name) {

@@ -1,6 +1,6 @@
 // RequestMetrics: how many requests of each API a node has answered, with which errors, and how fast.
 //
-// A request counts when it ends. Its time runs from its dispatch until its answer is encoded.
+// A request counts when it ends. Its time runs from its dispatch until its response is encoded.
 #pragma once
 
 #include <cstdint>
@@ -18,20 +18,21 @@ namespace kafka {
 
 class RequestMetrics {
  public:
-  // The quantiles are those of an API's latest requests. Apache Kafka keeps as many samples.
+  // Quantiles are computed from this many of an API's latest requests, as in Apache Kafka.
   static constexpr size_t samples_max = 1028;
 
   explicit RequestMetrics(std::function<int64_t()> clock_us) : clock_us_(std::move(clock_us)) {}
 
   void begin(const ReplyTo& request);
-  // A Fetch counts as FetchConsumer, or after this call as FetchFollower; and as Fetch, too.
+  // Counts this Fetch as FetchFollower instead of FetchConsumer. Both kinds also count as Fetch.
   void note_follower(const ReplyTo& fetch);
-  // A quota makes the client of this request wait. If there are several calls, the longest counts.
+  // Notes a throttle time that a quota imposed on this request. With several calls, the longest
+  // counts.
   void note_throttle(const ReplyTo& request, int32_t throttle_time_ms);
-  // For a request that has not begun, such as a login, both do nothing.
+  // These two ignore a request for which begin() was not called, such as a login.
   void count_errors(const ReplyTo& request, std::span<const int16_t> error_codes);
   void end(const ReplyTo& request);
-  // They will get no answer.
+  // These forget requests that will get no response.
   void drop(const ReplyTo& request);
   void drop_connection(uint64_t connection_id);
 
@@ -44,7 +45,7 @@ class RequestMetrics {
     int32_t throttle_time_ms = 0;
   };
   struct Summary {
-    std::vector<double> latest_ms;  // a ring
+    std::vector<double> latest_ms;  // A ring buffer of the latest samples_max samples.
     size_t count = 0;
     double sum_ms = 0;
 
@@ -52,15 +53,16 @@ class RequestMetrics {
     void expose(std::string_view request, MetricFamily& family) const;
   };
   struct Api {
-    std::map<int16_t, int64_t> requests;  // by version
-    std::map<int16_t, int64_t> errors;    // by code
+    std::map<int16_t, int64_t> requests;  // The number of requests for each API version.
+    std::map<int16_t, int64_t> errors;    // The count of each error code.
     Summary total_time;
     Summary throttle_time;
   };
 
   std::function<int64_t()> clock_us_;
-  std::map<std::pair<uint64_t, uint64_t>, Open> open_;  // by connection and sequence
-  std::map<std::string_view, Api> apis_;                // the names are constants
+  // The unfinished requests, by connection id and sequence number.
+  std::map<std::pair<uint64_t, uint64_t>, Open> open_;
+  std::map<std::string_view, Api> apis_;  // The keys are API names with static lifetime.
 };
 
 }  // namespace kafka

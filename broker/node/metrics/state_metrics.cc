@@ -15,7 +15,8 @@ namespace kafka {
 
 namespace {
 
-// Only a leader knows its ISR for certain, so a follower has none of these.
+// The state of a partition's ISR. Only the leader knows it for certain, so a follower reports
+// zeros.
 struct IsrHealth {
   size_t replicas = 0;
   size_t in_sync = 0;
@@ -39,7 +40,7 @@ IsrHealth health_of(const Partition& partition) {
           .is_at_min_isr = in_sync == min_isr};
 }
 
-// One sample for each replica on this broker.
+// Adds one sample to `family` for each replica on this broker.
 void expose_each(ReplicaTable& replicas, MetricFamily& family, auto value_of) {
   replicas.for_each([&](const Partition& partition) {
     family.add(value_of(partition), {{"topic", partition.topic().name},
@@ -198,7 +199,7 @@ void expose_groups(const GroupCoordinator& groups, ReplicaTable& replicas,
   });
   const ListGroupsResponse listed = groups.list({});
   if (listed.error_code != 0) {
-    return;  // they are being loaded, and a gap is truer than a zero
+    return;  // The groups are still loading. No sample is better than a wrong zero.
   }
   expose_group_counts(listed, page);
   MetricFamily& members = page.gauge("kafka_consumergroup_members", "Members of a group.");
@@ -210,7 +211,7 @@ void expose_groups(const GroupCoordinator& groups, ReplicaTable& replicas,
     const GroupShard* shard = groups.shard(partition_of_key(id, groups.partition_count()));
     const AnyGroup* found = shard != nullptr ? shard->find(id) : nullptr;
     if (found == nullptr) {
-      continue;  // its records are in another partition than its id names
+      continue;  // The group's records are not in the partition that its id hashes to.
     }
     members.add(members_in(*found), {{"consumergroup", id}});
     for (const auto& [topic, partitions] : shard->offsets().of(id)) {

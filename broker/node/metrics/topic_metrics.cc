@@ -12,7 +12,7 @@ namespace kafka {
 
 namespace {
 
-// Apache Kafka counts a request as failed unless it has one of these.
+// Apache Kafka counts a request as failed unless its error is in the matching list below.
 constexpr std::array expected_of_produce = {
     ErrorCode::NotLeaderOrFollower, ErrorCode::MessageTooLarge, ErrorCode::RecordListTooLarge,
     ErrorCode::CorruptMessage, ErrorCode::KafkaStorageError};

@@ -16,14 +16,14 @@ struct FetchResponse;
 
 class TopicMetrics {
  public:
-  // Each call is about one partition of one request.
+  // Call these once for each partition of a request.
   void count_produce(const std::string& topic, size_t bytes, int64_t records);
   void count_refused_produce(const std::string& topic, size_t bytes, ErrorCode error);
   void count_fetch(const std::string& topic, size_t bytes, ErrorCode error, bool of_follower);
 
   void count_replicated(const FetchResponse& from_leader);
 
-  // The sums keep what it had.
+  // Removes a deleted topic's counters. The totals of all topics do not decrease.
   void forget(const std::string& topic) { by_topic_.erase(topic); }
 
   void expose(Exposition& page) const;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr int16_t principal_version = 0;
 
-// "User:alice"
+// Serializes the client's principal, such as "User:alice", in the format that envelope.h describes.
 Bytes serialize_principal(const Caller& client) {
   const std::string_view principal = client.principal;
   const size_t colon = principal.find(':');
@@ -21,7 +21,7 @@ Bytes serialize_principal(const Caller& client) {
   writer.string(principal.substr(0, colon), true);
   writer.string(colon == principal.npos ? "" : principal.substr(colon + 1), true);
   writer.number(client.token_authenticated);
-  writer.uvarint(0);  // no tags
+  writer.uvarint(0);  // There are no tagged fields.
   return writer.take();
 }
 

@@ -1,7 +1,8 @@
-// What an Envelope holds: a client's request, who asked, and the controller's answer (KIP-590).
+// The contents of an Envelope (KIP-590): a client's request, its principal, and the controller's
+// response.
 //
-// The principal is int16 version 0, then compact strings type and name, a flag for delegation
-// tokens, tags: what Apache Kafka's default principal builder writes.
+// The principal has the format of Apache Kafka's default principal builder: an int16 version of 0,
+// the type and the name as compact strings, a flag for delegation tokens, and tagged fields.
 #pragma once
 
 #include <cstdint>

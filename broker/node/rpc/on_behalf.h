@@ -1,8 +1,9 @@
-// to_controller_on_behalf(): a request that this broker makes because a client wants it.
+// to_controller_on_behalf(): sends a request to the controller on behalf of a client.
 //
-// With an authorizer it travels in an Envelope under the client's name, so the controller judges the
-// client and not this broker. So it does with `needs_envelope`, for what a controller accepts only
-// from a broker. Otherwise, and for a null client, it is Node::to_controller().
+// With an authorizer, the request travels in an Envelope with the client's principal, so the
+// controller authorizes the client instead of this broker. `needs_envelope` forces an Envelope, for
+// requests that a controller accepts only from a broker. Otherwise, and for a null client, this is
+// the same as Node::to_controller().
 #pragma once
 
 #include <utility>

@@ -1,7 +1,8 @@
-// WorkerQueue: long computations for requests, on their way to another thread.
+// WorkerQueue: queues long computations for requests, and passes them to another thread.
 //
-// The worker thread gets only `handed_over_max` jobs at a time. When a job's turn comes and its
-// client has left, the background thread gets it instead. So it is done, and delays nobody who waits.
+// The worker thread gets only `handed_over_max` jobs at a time. If a job's client has disconnected
+// when its turn comes, the background thread runs it instead. So the job still takes effect, but
+// delays no waiting client.
 //
 // Thread: the core thread.
 #pragma once
@@ -18,7 +19,7 @@ namespace kafka {
 
 class WorkerQueue {
  public:
-  static constexpr size_t handed_over_max = 2;  // one runs, and the next can begin at once
+  static constexpr size_t handed_over_max = 2;  // One job runs, and the next can begin at once.
 
   using HasLeft = std::function<bool(uint64_t connection_id)>;
 
@@ -57,7 +58,7 @@ class WorkerQueue {
   DiskThread& worker_;
   DiskThread& background_;
   HasLeft has_left_;
-  std::deque<Job> waiting_;  // at most one for each connection
+  std::deque<Job> waiting_;  // Each connection has at most one job here.
   size_t handed_over_ = 0;
 };
 

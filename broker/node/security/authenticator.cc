@@ -25,7 +25,7 @@ bool is_request_of(const Request& request) {
          request.version() >= Message::min_version && request.version() <= Message::max_version;
 }
 
-// A stranger chose the text, and it goes into the log.
+// Shortens an unauthenticated client's text and replaces its control characters, for the log.
 std::string fit_for_log(std::string_view text, size_t bytes_max = 64) {
   std::string shown(shortened(text, bytes_max));
   std::ranges::replace_if(shown, [](unsigned char c) { return c < ' '; }, '?');
@@ -81,7 +81,8 @@ bool Authenticator::takes_before_login(const Turn& turn, const Request& request)
   Session& session = turn.session;
   const auto key = static_cast<ApiKey>(request.header.api_key);
   if (!session.exchange && key == ApiKey::ApiVersions && !session.has_asked_versions) {
-    session.has_asked_versions = is_request_of<ApiVersionsRequest>(request);  // or it asks again
+    // A client whose ApiVersions version is unsupported may ask again.
+    session.has_asked_versions = is_request_of<ApiVersionsRequest>(request);
     return false;
   }
   if (!session.exchange && is_request_of<SaslHandshakeRequest>(request)) {
@@ -157,13 +158,14 @@ Result<std::string> Authenticator::evaluate(const Turn& turn, std::string_view t
   return answer;
 }
 
-// Returns the session's lifetime; 0 stands both for no limit and for a token that has expired.
+// Returns the session's lifetime. 0 means either no limit, or that the token has already expired.
 int64_t Authenticator::begin_session(const Turn& turn) {
   Session& session = turn.session;
   const SaslServer& exchange = session.exchange.value();
   const TimeMs now_ms = node_.now_ms();
   session.mechanism = exchange.mechanism();
-  const auto& limits = turn.security.session_lifetime_ms;  // they may have changed meanwhile
+  // The mechanism may have been disabled during the login. The session then lasts 1 ms.
+  const auto& limits = turn.security.session_lifetime_ms;
   const int64_t limit_ms = limits.contains(session.mechanism) ? limits.at(session.mechanism) : 1;
   int64_t lifetime_ms = limit_ms > 0 ? limit_ms : INT64_MAX;
   if (const auto expires_ms = exchange.expires_wall_ms()) {
@@ -210,7 +212,8 @@ void Authenticator::on_token(const Turn& turn, std::string_view token) {
 
 void Authenticator::refuse(const Turn& turn, const std::string& reason,
                            std::function<void()> answer) {
-  server_.mute(turn.caller.id, int64_t{turn.security.failure_delay_ms} + 1);  // until it is closed
+  // Read no more requests until the timer below closes the connection.
+  server_.mute(turn.caller.id, int64_t{turn.security.failure_delay_ms} + 1);
   node_.run_at(node_.now_ms() + turn.security.failure_delay_ms,
                [this, to = turn.to, reason, answer = std::move(answer)] {
                  answer();

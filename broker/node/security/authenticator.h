@@ -4,10 +4,10 @@
 //                          ^                                                |
 //                          +----- before connections.max.reauth.ms is over -+
 //
-// A session also ends when the token of its login expires.
-// After SaslHandshake v0 the tokens are bare frames, and a failure has no answer. Any request out of
-// turn closes the connection. A failure is answered late, which slows down the guessing of passwords.
-// A second login must keep mechanism and user, and may come once a second (KIP-368).
+// A session also ends when the token of its login expires. After SaslHandshake v0, the tokens are
+// frames without a header, and a failure gets no response. An unexpected request closes the
+// connection. The response to a failure is delayed, which slows down password guessing. A
+// re-authentication must keep the mechanism and the user, and is allowed once a second (KIP-368).
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,8 @@ class Authenticator {
  public:
   Authenticator(Node& node, Server& server) : node_(node), server_(server) {}
 
-  // False: the frame is an ordinary request, which its client may make.
+  // Returns true if the authenticator has consumed the frame, or false if the frame is an ordinary
+  // request that may go to its handler.
   bool takes(Caller& connection, uint64_t sequence, std::span<uint8_t> frame);
   void on_disconnect(uint64_t connection_id) { sessions_.erase(connection_id); }
 
@@ -35,8 +36,9 @@ class Authenticator {
   struct Session {
     bool has_asked_versions = false;
     bool has_bare_tokens = false;
-    std::optional<SaslServer> exchange;  // while it logs in
-    std::string mechanism;               // of the last login; empty: there was none
+    std::optional<SaslServer> exchange;  // Set while a login is in progress.
+    // The mechanism of the last successful login, or empty before the first.
+    std::string mechanism;
     int64_t expires_ms = INT64_MAX;
     int64_t next_login_ms = 0;
   };

@@ -21,7 +21,7 @@ std::string full_name(const std::string& listener, std::string_view name) {
   return mechanism_property(listener, bearer_mechanism, name);
 }
 
-// Empty for the one that takes or makes unsigned tokens.
+// Returns the configured callback handler, or an empty string for the default (unsigned tokens).
 std::string handler_of(const BrokerConfig& config, const std::string& listener,
                        std::string_view name) {
   const std::string handler = config.text(full_name(listener, name)).value_or("");

@@ -14,14 +14,14 @@
 
 namespace kafka {
 
-// Whether the two functions below read this property, which names a Java class.
+// Whether `name` is a callback handler property that the two functions below read.
 bool is_bearer_handler_property(const BrokerConfig& config, std::string_view name);
 
-// Which tokens the listener takes.
+// Reads the rules by which the listener validates tokens.
 Result<BearerRules> read_bearer_rules(const BrokerConfig& config, const std::string& listener,
                                       const JaasOptions& options, IdentityProviders& providers);
 
-// Where this node gets its own token for that listener of other nodes.
+// Reads how this node gets its own token when it connects to that listener on other nodes.
 Result<SaslClient::Login> read_bearer_login(const BrokerConfig& config, const std::string& listener,
                                             const JaasOptions& options,
                                             IdentityProviders& providers);

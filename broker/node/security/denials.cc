@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::string_view authorizer_logger = "kafka.authorizer.logger";
 
-// The client chose the name.
+// Replaces control characters, because the line contains a resource name that the client chose.
 std::string one_log_line(std::string text) {
   std::ranges::replace_if(text, [](unsigned char c) { return c < ' '; }, '?');
   return text;
@@ -25,7 +25,7 @@ std::string one_log_line(std::string text) {
 
 }  // namespace
 
-// Up to "based on rule" the line is Apache Kafka's, which people search for.
+// Up to "based on rule", the log line is the same as Apache Kafka's, because people search for it.
 void report_denial(Node& node, uint64_t connection, const Subject& subject, ApiKey api,
                    const Action& action, const AclTable::Acl* denying) {
   constexpr size_t name_bytes_max = 255;

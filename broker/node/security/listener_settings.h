@@ -18,7 +18,8 @@ inline std::string mechanism_property(std::string_view listener, std::string_vie
   return listener_property(listener, fmt::format("{}.{}", mechanism, name));
 }
 
-// With a mechanism, listener.name.LISTENER.MECHANISM.X wins over both.
+// Returns a listener's settings. With a mechanism, listener.name.LISTENER.MECHANISM.X overrides
+// both listener.name.LISTENER.X and X.
 inline Settings listener_settings(const BrokerConfig& config, const std::string& listener,
                                   std::string_view mechanism = "") {
   return {.find =

@@ -49,7 +49,7 @@ Result<std::vector<JaasModule>> jaas_modules(const BrokerConfig& config,
   return modules_in_file(path, listener, warn);
 }
 
-// The options of the mechanism's own modules. Those of the first one win.
+// Returns the options of the JAAS modules for a mechanism. If modules disagree, the first one wins.
 Result<std::map<std::string, std::string>> jaas_options_for(const BrokerConfig& config,
                                                             const std::string& listener,
                                                             const std::string& mechanism) {
@@ -61,8 +61,8 @@ Result<std::map<std::string, std::string>> jaas_options_for(const BrokerConfig& 
   const std::string_view with_password = mechanism == plain_mechanism ? plain : scram;
   const std::string_view wanted = is_bearer ? bearer : with_password;
   std::vector<JaasModule> modules = TRY(jaas_modules(config, listener, mechanism));
-  // Either class with a password makes a client of both mechanisms, and SCRAM's server takes no
-  // option.
+  // PlainLoginModule and ScramLoginModule are both accepted for PLAIN and SCRAM: either gives a
+  // client its password, and a SCRAM server needs no options.
   std::erase_if(modules, [&](const JaasModule& one) {
     return is_bearer ? one.class_name != bearer
                      : one.class_name != plain && one.class_name != scram;
@@ -96,7 +96,7 @@ Result<> check_mechanism(const std::string& listener, std::string_view property,
       listener, mechanism, property));
 }
 
-// A handler that were ignored could admit whom it should refuse.
+// Refuses custom SASL classes, because ignoring one could admit clients that it would refuse.
 Result<> check_no_sasl_classes(const BrokerConfig& config) {
   const ConfigLayers& layers = config.layers();
   for (const ConfigMap* layer :

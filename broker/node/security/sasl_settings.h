@@ -1,4 +1,4 @@
-// A listener's sasl.* properties, and the JAAS configuration. Of these, the first that exists counts:
+// Reads a listener's sasl.* properties. The JAAS configuration is the first of these that exists:
 //
 //   1. listener.name.LISTENER.MECHANISM.sasl.jaas.config
 //   2. the section LISTENER.KafkaServer, then KafkaServer, of the file that KAFKA_OPTS names with
@@ -18,7 +18,8 @@ namespace kafka {
 Result<> read_sasl_listener(const BrokerConfig& config, const std::string& listener,
                             IdentityProviders& providers, ListenerSecurity& security);
 
-// How this node logs in on that listener of other nodes. `property` names the mechanism.
+// Reads how this node logs in to that listener on other nodes. `property` is the setting that names
+// the mechanism.
 Result<SaslClient::Login> read_sasl_login(const BrokerConfig& config, const std::string& listener,
                                           std::string_view property, IdentityProviders& providers);
 

@@ -15,14 +15,15 @@ namespace kafka {
 class IdentityProviders;
 
 struct SecuritySettings {
-  std::map<std::string, ListenerSecurity> listeners;  // without those that are PLAINTEXT
+  std::map<std::string, ListenerSecurity> listeners;  // PLAINTEXT listeners have no entry.
   PeerSecurity to_brokers;
   PeerSecurity to_controllers;
-  std::shared_ptr<IdentityProviders> providers;  // outlives a change of the settings
+  // The same providers are kept when the settings change.
+  std::shared_ptr<IdentityProviders> providers;
 };
 
-// New certificates must be fit to replace those of `running`, which has none at the start.
-// Only then does it wait for an identity provider.
+// Reads the settings, and checks that new certificates may replace those of `running`. At startup,
+// `running` is empty, and only then does the call wait for an identity provider.
 Result<SecuritySettings> read_security_settings(const BrokerConfig& config,
                                                 const SecuritySettings& running);
 

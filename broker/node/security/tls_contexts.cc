@@ -14,7 +14,8 @@
 namespace kafka {
 namespace {
 
-// On a SASL_SSL listener, only the property with the listener's prefix counts.
+// Returns OpenSSL's mode for ssl.client.auth. On a SASL_SSL listener, only the property with the
+// listener's prefix counts.
 int verify_mode(const BrokerConfig& config, const std::string& listener) {
   constexpr std::string_view name = "ssl.client.auth";
   const bool has_sasl =
@@ -54,7 +55,8 @@ Result<std::shared_ptr<ssl_ctx_st>> make_node_tls_context(const BrokerConfig& co
         listener));
   }
   SSL_CTX_set_verify(context.get(), mode, nullptr);
-  // Connections last long, and a resumed session would outlive a changed trust store.
+  // Disable session resumption. Connections are long-lived, and a resumed session would bypass a
+  // changed trust store.
   SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
   SSL_CTX_set_options(context.get(), SSL_OP_NO_TICKET);
   SSL_CTX_set_num_tickets(context.get(), 0);

@@ -17,10 +17,12 @@ Result<std::shared_ptr<ssl_ctx_st>> make_node_tls_context(const BrokerConfig& co
                                                           const std::string& listener,
                                                           TlsSide side);
 
-// A handshake in memory, without a host name: nodes with these settings must accept each other.
+// Checks that nodes with these settings accept each other, by a handshake in memory that ignores
+// the host name.
 Result<> check_handshake(ssl_ctx_st& client, ssl_ctx_st& server, const std::string& listener);
 
-// Clients must still accept a certificate that replaces another while the node runs.
+// Checks that a replacement certificate keeps the old subject and names, so that clients still
+// accept it.
 Result<> check_replacement(const BrokerConfig& config, const ssl_ctx_st& before,
                            const ssl_ctx_st& after);
 

@@ -16,7 +16,8 @@ std::optional<SaslServer::DelegatedLogin> TokenLogins::find(const MetadataImage&
   if (!tokens.enabled() || token == image.tokens().end()) {
     return std::nullopt;
   }
-  // A token has two credentials at most, so this forgets half of them or more.
+  // Drop the credentials of removed tokens. A token has at most two, so this halves the cache or
+  // more.
   if (credentials_.size() > 4 * image.tokens().size()) {
     std::erase_if(credentials_,
                   [&](const auto& one) { return !image.tokens().contains(one.first.first); });

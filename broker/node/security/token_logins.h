@@ -1,5 +1,5 @@
-// TokenLogins: a delegation token as a user of SCRAM. Its name is the token's id, and its password
-// the HMAC in base64. Salting a password takes milliseconds, so each is salted once.
+// TokenLogins: lets a delegation token log in through SCRAM. The user name is the token's id, and
+// the password is its HMAC in base64. Salting takes milliseconds, so the result is cached.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace kafka {
 
 class TokenLogins {
  public:
-  // Nothing if the image has no such token, or this node no delegation.token.secret.key.
+  // Returns nullopt if the token does not exist, or if delegation.token.secret.key is not set.
   std::optional<SaslServer::DelegatedLogin> find(const MetadataImage& image,
                                                  const BrokerConfig& config, int8_t scram_type,
                                                  const std::string& token_id);
