@@ -21,7 +21,7 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr size_t request_bytes_max = 4 << 20;
-constexpr int clients_max = 900;  // below the usual limit of descriptors
+constexpr int clients_max = 900;  // This stays below the usual limit of 1,024 file descriptors.
 
 bool is_allowed(std::string_view list, std::string_view wanted) {
   return !wanted.empty() && std::ranges::any_of(split_at(',', list), [&](const std::string& item) {
@@ -30,7 +30,8 @@ bool is_allowed(std::string_view list, std::string_view wanted) {
   });
 }
 
-// The grader's fault (labs/local/services/registry_process.h).
+// Whether the grader's fault file tells the registry to refuse this lookup of a schema id
+// (labs/local/services/registry_process.h).
 bool refuses_as_planned(const std::string& fault_file, const web::Request& request) {
   const auto& path = request.path;
   if (fault_file.empty() || path.size() < 3 || path[0] != "schemas" || path[1] != "ids") {
@@ -48,7 +49,8 @@ class Registry : public web::Application {
   Registry(Replica& replica, const RegistryConfig& config, std::string fault_file)
       : replica_(replica), config_(config), fault_file_(std::move(fault_file)) {}
 
-  // It has no page of its own, and a browser names the page of every request that may write.
+  // Refuses writes from web pages that are not allowed. The registry serves no page of its own, and
+  // a browser sends Origin with every request that may write.
   std::optional<web::Answer> admit(web::Request& request, const web::Caller& caller) override {
     const bool is_read = request.method == "GET" || request.method == "HEAD";
     if (is_allowed(config_.pages.origins, caller.origin) &&
@@ -100,10 +102,10 @@ class Registry : public web::Application {
 
   Replica& replica_;
   const RegistryConfig& config_;
-  std::string fault_file_;  // empty: none
+  std::string fault_file_;  // Empty if the grader has planned no fault.
 };
 
-// It may be started before its broker.
+// Reads the topic at startup. It retries, because the registry may start before its broker.
 Checked<> load(Replica& replica, const RegistryConfig& config) {
   kafka::Patience patience(config.start_timeout_ms, {2, 500});
   for (int tries = 1;; ++tries) {
@@ -192,11 +194,13 @@ int main(int argc, char** argv) {
       ->allow_extra_args(false);
   app.add_option("--command-config", client_file,
                  "a file of client properties, for a broker with TLS or SASL");
-  app.add_option("--fault-file", fault_file)->group("");  // only for the grader
+  // Only the grader uses this hidden option.
+  app.add_option("--fault-file", fault_file)->group("");
   app.footer(
       "With -daemon as the first argument, it runs in the background until schema-registry-stop.");
   CLI11_PARSE(app, argc, argv);
-  // All that it has answered is in the topic. As a container's first process it needs a handler.
+  // Exiting at once is safe, because every acknowledged change is in the topic. A container's first
+  // process ignores these signals unless it has a handler.
   for (const int signal : {SIGINT, SIGTERM}) {
     std::signal(signal, [](int /*signal*/) { std::_Exit(0); });
   }

@@ -13,7 +13,7 @@
 
 namespace kraftlab::schemas {
 
-// The error is a sentence for the user.
+// Checked<T> holds either a value, or an error message for the user.
 template <class T = void>
 using Checked = std::expected<T, std::string>;
 
@@ -25,11 +25,11 @@ std::unexpected<std::string> invalid(fmt::format_string<Arguments...> format,
 
 // The JSON that a value is decoded to and encoded from.
 enum class JsonStyle : uint8_t {
-  Readable,  // the console's
-  Standard,  // Avro's JSON encoding and Protobuf's JSON mapping, as in Confluent's tools
+  Readable,  // The web console's style, which shows decimals and dates as text.
+  Standard,  // Avro's JSON encoding and Protobuf's JSON mapping, as in Confluent's tools.
 };
 
-// A schema's text, and those of all that it refers to, directly or not.
+// A schema's text, and the texts of all schemas that it refers to, directly or indirectly.
 struct Sources {
   struct Referenced {
     std::string name;
@@ -37,15 +37,16 @@ struct Sources {
   };
   std::string text;
   std::vector<Referenced> referenced = {};
-  bool is_stored = false;   // it may be older than a check of names or defaults
+  // A stored schema skips the checks of names and defaults, which may be newer than the schema.
+  bool is_stored = false;
   bool is_lenient = false;  // Avro's defaults and namespaces are not checked
   JsonStyle style = JsonStyle::Readable;
 };
 
 struct Spelling {
-  bool is_normalized = false;  // what has no order is sorted
-  bool is_expanded = false;    // referenced types are written out
-  bool is_legacy = false;      // as kraftlab 0.4 stored it
+  bool is_normalized = false;  // Sort the parts whose order has no meaning.
+  bool is_expanded = false;    // Inline the referenced types.
+  bool is_legacy = false;      // Print the text as kraftlab 0.4 stored it.
 };
 
 inline constexpr size_t obstacles_max = 20;
@@ -55,21 +56,22 @@ class ParsedSchema {
  public:
   virtual ~ParsedSchema() = default;
 
-  // As the registry stores it.
+  // Returns the schema's text as the registry stores it.
   virtual std::string text(Spelling spelling) const = 0;
-  // For `format=serialized`.
+  // Returns the schema for a request with `format=serialized`.
   virtual std::string serialized() const { return text({}); }
-  // Of its record, its first message, or its title. Empty: it has none.
+  // Returns the name of the schema's record or first message, or its title. It may be empty.
   virtual std::string name() const = 0;
 
-  // Why this schema cannot read what `writer`, of the same format, has written. Empty: it can.
+  // Returns why this schema cannot read data written with `writer`, or nothing if it can. Both
+  // schemas must have the same format.
   virtual std::vector<std::string> obstacles_to_reading(const ParsedSchema& writer) const = 0;
 
-  // Between JSON and what follows the schema's id in a key or value. `message` names one of
-  // several in a Protobuf schema; empty: the first.
+  // These convert between JSON and the bytes after the schema id in a key or value. `message`
+  // selects a message of a Protobuf schema, and is empty for the first one.
   virtual Checked<std::string> decode(std::string_view payload) const = 0;
   virtual Checked<std::string> encode(std::string_view json, std::string_view message) const = 0;
-  // For a text that kraftlab 0.4 may have stored, in another order than the producer's.
+  // Decodes with a schema that kraftlab 0.4 may have stored with its nested messages reordered.
   virtual Checked<std::string> decode_legacy(std::string_view payload) const {
     return decode(payload);
   }

@@ -1,4 +1,5 @@
-// Zigzag varints, as Avro's numbers and the message indexes before a Protobuf payload are. Pure.
+// Zigzag varints, which encode Avro's numbers and the message indexes before a Protobuf payload.
+// Pure.
 #pragma once
 
 #include <cstdint>

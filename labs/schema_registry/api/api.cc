@@ -13,7 +13,7 @@ constexpr size_t subject_bytes_max = 1000;
 
 struct Route {
   std::string_view method;
-  std::string_view path;  // S: a subject, V: a version, N: an id
+  std::string_view path;  // S stands for a subject, V for a version, and N for a schema id.
   Outcome<Decision> (*handle)(const Call& call);
 };
 
@@ -61,7 +61,8 @@ constexpr auto routes = std::to_array<Route>({
     {"DELETE", "mode/S", delete_mode},
 });
 
-// By letter; none if the path is another.
+// Matches a path against a route's pattern. Returns the values of S, V and N, or nullopt on a
+// mismatch.
 std::optional<std::map<char, std::string>> parts_in(const std::vector<std::string>& path,
                                                     std::string_view pattern) {
   std::map<char, std::string> parts;
@@ -137,8 +138,9 @@ web::Answer answer_of(const Outcome<Decision>& outcome) {
   }
   const auto code = std::to_underlying(outcome.error().code);
   answer.status = code < 1000 ? code : code / 100;
+  // The message may quote invalid UTF-8.
   answer.body = SchemaJson{{"error_code", code}, {"message", outcome.error().message}}.dump(
-      -1, ' ', false, SchemaJson::error_handler_t::replace);  // it may quote any bytes
+      -1, ' ', false, SchemaJson::error_handler_t::replace);
   return answer;
 }
 

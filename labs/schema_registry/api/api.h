@@ -1,5 +1,5 @@
-// The registry's REST API, which is that of Confluent's. Pure: a request and the store give an
-// answer, and the records that must be in `_schemas` before it leaves. `routes` in api.cc lists all.
+// The registry's REST API, the same as Confluent's. Pure: a request and the store yield a response,
+// and the records that must be in `_schemas` before it is sent. api.cc lists the routes.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,7 @@
 
 namespace kraftlab::schemas {
 
-// Its first three digits are the HTTP status.
+// Confluent's error codes. A code's first three digits are the HTTP status.
 enum class Code : int32_t {
   BadRequest = 400,
   NoRoute = 404,
@@ -57,7 +57,8 @@ struct Decision {
 };
 using Decide = std::function<Outcome<Decision>(const Store& store)>;
 
-// Fails for a request that no state of the store would mend. `request` must outlive the result.
+// Finds a request's handler. It fails if the request is invalid whatever the store holds. `request`
+// must outlive the result.
 Outcome<Decide> route(const web::Request& request, bool is_lenient = false);
 
 web::Answer answer_of(const Outcome<Decision>& outcome);

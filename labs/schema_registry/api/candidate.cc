@@ -8,7 +8,8 @@
 namespace kraftlab::schemas {
 namespace {
 
-// A spelling that already has an id wins: that of kraftlab 0.4, today's, or the request's own.
+// Chooses a schema's text. A text that already has an id wins, in this order: as kraftlab 0.4
+// printed it, as this release prints it, and as the request has it.
 Schema spelled(const Store& store, const Schema& given, const ParsedSchema& parsed,
                bool normalizes) {
   Schema schema = given;
@@ -49,7 +50,7 @@ Checked<Candidate> read_candidate(const Call& call) {
     candidate.parsed = std::move(*parsed);
   }
   if (validity) {
-    TRY(parse(call.store, candidate.schema, true));  // printing may have taken it past a limit
+    TRY(parse(call.store, candidate.schema, true));  // The printed text may exceed a limit.
   } else if (call.store.ids_of(candidate.schema).empty() &&
              !find_version(call.store, call.subject, candidate, [](int32_t) { return true; })) {
     return std::unexpected(validity.error());

@@ -1,4 +1,5 @@
-// Deleting takes two steps. After the soft one the ids still resolve, so old records stay readable.
+// The routes that delete. Deletion takes two steps, soft and permanent. After a soft deletion, the
+// ids still resolve, so old records stay readable.
 #include <algorithm>
 
 #include "labs/schema_registry/api/handlers.h"
@@ -6,7 +7,8 @@
 namespace kraftlab::schemas {
 namespace {
 
-// A softly deleted schema can still be read, so it keeps its references from going for good.
+// Fails if another schema refers to this version. A soft-deleted schema can still be read, so its
+// references block a permanent deletion.
 Outcome<> check_unreferenced(const Call& call, const VersionKey& key, bool is_whole_subject) {
   for (const int32_t id : call.store.referrers(key)) {
     for (const VersionKey& use : call.store.schema(id)->versions) {

@@ -9,7 +9,8 @@ const Schema& schema_at(const Store& store, const VersionKey& key) {
   return store.schema(store.version(key)->id)->schema;
 }
 
-// Avro's references are part of the expanded text, and the order of its properties means nothing.
+// Returns a text that is equal for equivalent schemas. For Avro, references are inlined and
+// properties are always sorted.
 std::string meaning_of(const Schema& schema, const ParsedSchema& parsed, bool normalizes) {
   std::set<std::string> references;
   for (const auto& [name, target] :
@@ -25,7 +26,8 @@ std::string meaning_of(const Schema& schema, const ParsedSchema& parsed, bool no
   return meaning;
 }
 
-// Each version is parsed once, when the first schema comes that its text does not find.
+// Updates and returns the subject's index. Versions are parsed for it only once, and only when a
+// lookup by exact text has failed.
 const VersionIndex& index_of(const Store& store, const std::string& name, const Subject& subject) {
   if (!subject.index) {
     subject.index = std::make_unique<VersionIndex>();
@@ -34,7 +36,8 @@ const VersionIndex& index_of(const Store& store, const std::string& name, const 
   for (auto at = subject.versions.upper_bound(index.highest); at != subject.versions.end(); ++at) {
     index.highest = at->first;
     const Schema& schema = schema_at(store, {name, at->first});
-    if (const auto parsed = parse(store, schema, true)) {  // else it equals no valid one
+    // An invalid version can match no candidate.
+    if (const auto parsed = parse(store, schema, true)) {
       index.versions.emplace(std::hash<std::string>()(meaning_of(schema, **parsed, true)),
                              at->first);
     }

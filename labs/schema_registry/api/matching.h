@@ -1,4 +1,4 @@
-// From a schema's text to its meaning, and to the version that has the same. Pure.
+// Parses schemas, finds equivalent versions, and checks compatibility. Pure.
 #pragma once
 
 #include "labs/schema_registry/api/candidate.h"
@@ -6,16 +6,18 @@
 namespace kraftlab::schemas {
 
 Parsed parse(std::string_view type, const Sources& sources);
-// With its references. A stored one is not checked for what older registries let through.
+// Parses a schema with its references. With `is_stored`, it skips the checks that older registries
+// did not make.
 Parsed parse(const Store& store, const Schema& schema, bool is_stored);
 
-// The newest wanted version of the subject that says the same as the candidate. Another registry
-// may have spelled it differently, and a client may have written its references out.
+// Returns the subject's newest wanted version that is equivalent to the candidate. The texts may
+// differ: another registry may print it differently, and a client may have inlined its references.
 std::optional<int32_t> find_version(const Store& store, const std::string& subject,
                                     const Candidate& candidate,
                                     const std::function<bool(int32_t version)>& is_wanted);
 
-// Why the level rejects the change from that version to the candidate. Empty: it does not.
+// Returns why the compatibility level rejects the change from `earlier` to the candidate. The
+// result is empty if the change is compatible.
 std::vector<std::string> incompatibilities(const Store& store, const VersionKey& earlier,
                                            const Candidate& candidate, const Level& level);
 

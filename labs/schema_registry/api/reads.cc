@@ -10,7 +10,8 @@
 namespace kraftlab::schemas {
 namespace {
 
-// A list as the parameters `offset` and `limit` cut it. It is text at once, because it may be long.
+// Page: builds the part of a list that the parameters `offset` and `limit` select. It writes JSON
+// text directly, because the list may be long.
 class Page {
  public:
   explicit Page(const Call& call)
@@ -189,7 +190,7 @@ Outcome<Decision> get_schema(const Call& call) {
   const auto own = stored->versions.lower_bound({subject, 0});
   const bool has_own = own != stored->versions.end() && own->subject == subject;
   add_metadata(*call.store.version(has_own ? *own : *stored->versions.begin()), described);
-  if (call.flag("fetchLegacy")) {  // kraftlab's own, for its console consumers
+  if (call.flag("fetchLegacy")) {  // Only kraftlab's console consumers send this parameter.
     described["legacy"] = call.store.is_legacy(call.store.version(*stored->versions.begin())->id);
   }
   if (call.flag("fetchMaxId")) {

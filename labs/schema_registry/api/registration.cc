@@ -11,7 +11,7 @@
 namespace kraftlab::schemas {
 namespace {
 
-// What a request says about its version, apart from the schema.
+// The fields of a version other than its schema: metadata and rules.
 struct VersionFields {
   SchemaJson metadata;
   SchemaJson rule_set;
@@ -34,7 +34,8 @@ struct VersionFields {
   }
 };
 
-// A `number` below 1 stands for any version.
+// Finds the version that has the request's schema and fields. A `number` below 1 matches any
+// version.
 std::optional<int32_t> version_with(const Call& call, const Candidate& candidate,
                                     bool takes_deleted, int32_t number = 0) {
   const VersionFields fields(call.body);
@@ -58,7 +59,8 @@ std::optional<int32_t> legacy_version_with(const Call& call, const Candidate& ca
   });
 }
 
-// Confluent's registry could not read a record with another shape.
+// Validates the shape of "metadata", because Confluent's registry could not read a malformed
+// record.
 Outcome<> check_metadata(const Call& call) {
   const auto is_names = [](const SchemaJson& list) {
     return list.is_array() && std::ranges::all_of(list, &SchemaJson::is_string);
@@ -78,7 +80,8 @@ Outcome<> check_metadata(const Call& call) {
       R"({"properties": {"owner": "me"}, "tags": {"Order.id": ["PII"]}, "sensitive": []})");
 }
 
-// With the newest version that the subject's level finds fault with.
+// Returns the incompatibilities with the newest version that the subject's compatibility level
+// rejects.
 std::vector<std::string> incompatibilities_in_subject(const Call& call,
                                                       const Candidate& candidate) {
   const Subject* subject = call.store.subject(call.subject);

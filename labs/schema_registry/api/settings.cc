@@ -1,4 +1,4 @@
-// The routes of the compatibility level and the mode: of a subject, or of all.
+// The routes for the compatibility level and the mode, either of one subject or global.
 #include <algorithm>
 #include <array>
 

@@ -48,7 +48,8 @@ class AvroSchema : public ParsedSchema {
 
 Parsed parse_avro(const Sources& sources) {
   auto graph = TRY(avro::parse(sources));
-  // A name before its definition moves that definition, which may then lie too deep.
+  // Check that the schema can be printed. Printing moves a definition to the first use of its name,
+  // where it may be nested too deeply.
   TRY(avro::print(*graph, {.is_expanded = true}));
   TRY(avro::print(*graph, {}));
   return std::make_unique<AvroSchema>(std::move(graph), sources.style);

@@ -1,5 +1,5 @@
-// An Avro schema as a graph of types. What is valid, its text, and who can read whom are as in
-// Java's Avro 1.12, which Confluent's registry uses. Pure.
+// An Avro schema as a graph of types. Validation, printing and compatibility follow Java's Avro
+// 1.12, which Confluent's registry uses. Pure.
 #pragma once
 
 #include <array>
@@ -12,9 +12,11 @@
 
 namespace kraftlab::schemas::avro {
 
-// Of types in types, also by their names.
+// The deepest nesting of types, including types that are referred to by name.
 inline constexpr int nesting_max = 300;
-inline constexpr size_t name_bytes_max = 1000;  // with its namespace, which each use may repeat
+// The limit for a full name. It includes the namespace, which the printed text may repeat at each
+// use.
+inline constexpr size_t name_bytes_max = 1000;
 
 enum class Kind : uint8_t {
   Null,
@@ -31,7 +33,7 @@ enum class Kind : uint8_t {
   Record,
   Enum,
   Fixed,
-  Unresolved,  // a name whose definition may follow; only while parsing
+  Unresolved,  // A name whose definition may follow. It exists only during parsing.
 };
 inline constexpr std::array<std::string_view, 14> kind_names = {
     "null",   "boolean", "int", "long",  "float",  "double", "bytes",
@@ -52,28 +54,29 @@ struct Field {
   Type* type = nullptr;
   std::optional<std::string> doc;
   std::optional<SchemaJson> default_value;
-  std::string order;  // empty: ascending
+  std::string order;  // Empty for the default sort order, "ascending".
   std::vector<std::string> aliases;
-  SchemaJson properties;  // null: none
+  SchemaJson properties;  // JSON null if the field has no custom properties.
 };
 
 struct Type {
   Kind kind = Kind::Null;
-  std::vector<Type*> parts;  // a union's branches; the items of an array or a map
+  std::vector<Type*> parts;  // A union's branches, or the element type of an array or a map.
   SchemaJson properties;
 
   Name name;
   std::optional<std::string> doc;
   std::vector<Name> aliases;
-  bool is_error = false;  // a record that calls itself so
+  bool is_error = false;  // Whether the record is declared with the type "error".
   std::vector<Field> fields;
   std::vector<std::string> symbols;
-  std::map<std::string, size_t, std::less<>> positions;  // of the fields or symbols
+  // Maps the name of each field or symbol to its index.
+  std::map<std::string, size_t, std::less<>> positions;
   std::optional<std::string> default_symbol;
   int64_t size = 0;
 
   bool is_named() const { return kind >= Kind::Record; }
-  // "long", "shop.Order"
+  // Returns the type's name for messages and union branches, such as "long" or "shop.Order".
   std::string title() const {
     return is_named() ? name.full() : std::string(kind_names.at(static_cast<size_t>(kind)));
   }
@@ -82,25 +85,26 @@ struct Type {
 struct Graph {
   std::deque<Type> types;
   Type* root = nullptr;
-  std::set<std::string> referenced;  // the names of the referenced schemas' roots
+  std::set<std::string> referenced;  // The names of the referenced schemas' root types.
 };
 
 Checked<std::unique_ptr<Graph>> parse(const Sources& sources);
 
-// Whether the default of each field fits its type. `steps` limits the work for a whole schema.
+// Checks that each field's default fits its type. `steps` counts the work for a whole schema.
 Checked<> check_defaults(const Type& record, int64_t& steps);
 
-// Fails if the types nest too deeply.
+// Returns the schema's JSON text. It fails if the types nest too deeply.
 Checked<std::string> print(const Graph& graph, Spelling spelling);
-// Without docs and aliases, and with other named types by their names.
+// Prints one type without docs and aliases. Other named types appear only by name.
 Checked<std::string> print_alone(const Type& type);
 
 std::vector<std::string> obstacles(const Type& reader, const Type& writer);
 
-// In readable JSON, decimals, dates and times are strings, and a union names its branch only if
-// another branch could take the value. Other bytes are a string of the characters 0 to 255.
+// Decodes binary Avro to JSON. In the readable style, decimals, dates and times are strings, and a
+// union names its branch only if the value is ambiguous. Other bytes become a string of the
+// characters 0 to 255.
 Checked<std::string> decode(const Type& type, std::string_view payload, JsonStyle style);
-// In both styles, a union may name its branch or not: {"string": "a"}, or "a".
+// Encodes JSON as binary Avro. In both styles, a union's value may be {"string": "a"} or just "a".
 Checked<std::string> encode(const Type& type, std::string_view json, JsonStyle style);
 
 }  // namespace kraftlab::schemas::avro

@@ -1,4 +1,4 @@
-// From Avro's binary encoding to JSON.
+// Decodes Avro's binary encoding to JSON.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -32,11 +32,12 @@ bool may_take(const Type& type, std::string_view json) {
     case Kind::Record:
       return json[0] == '{';
     default:
-      return false;  // no other branch has null, a boolean or an array
+      return false;  // A union has at most one null, boolean or array branch.
   }
 }
 
-// An object whose key is the name of a branch is ambiguous, too.
+// Whether a union's value needs its branch's name: either another branch could take the value, or
+// it is an object whose first key is a branch's name.
 bool is_ambiguous(const Type& of_union, const Type& branch, std::string_view json) {
   return std::ranges::any_of(of_union.parts, [&](const Type* other) {
     return (other != &branch && may_take(*other, json)) ||
@@ -46,7 +47,7 @@ bool is_ambiguous(const Type& of_union, const Type& branch, std::string_view jso
 
 class Decoder {
  public:
-  // An array of nulls takes no bytes, so the input does not limit the output by itself.
+  // The output has its own limit, because a long array of nulls takes almost no input bytes.
   Decoder(std::string_view payload, JsonStyle style)
       : rest_(payload),
         is_readable_(style == JsonStyle::Readable),
@@ -176,7 +177,8 @@ class Decoder {
     return {};
   }
 
-  // A negative count is followed by the block's size in bytes.
+  // Reads the blocks of an array or a map. A negative count is followed by the block's size in
+  // bytes.
   Checked<> read_blocks(const Type& type, int depth) {
     const bool is_map = type.kind == Kind::Map;
     out_ += is_map ? '{' : '[';

@@ -1,4 +1,4 @@
-// Whether a field's default is a value of its type.
+// Checks that each field's default is a value of the field's type.
 #include <algorithm>
 
 #include "labs/schema_registry/avro/avro_types.h"

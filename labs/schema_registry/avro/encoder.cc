@@ -1,4 +1,4 @@
-// From JSON to Avro's binary encoding.
+// Encodes JSON in Avro's binary encoding.
 #include <algorithm>
 #include <cmath>
 #include <utility>
@@ -12,7 +12,8 @@
 namespace kraftlab::schemas::avro {
 namespace {
 
-constexpr int64_t encoding_steps_max = 5'000'000;  // each branch of each union may be tried
+// The work is limited because the encoder may try every branch of every union.
+constexpr int64_t encoding_steps_max = 5'000'000;
 
 std::optional<std::string> latin1_of(std::string_view text) {
   std::string bytes;
@@ -115,7 +116,7 @@ class Encoder {
       return false;
     }
     const auto number =
-        value.is_number_float()  // only in a default
+        value.is_number_float()  // Only a default holds a parsed double. Input keeps its text.
             ? std::optional(static_cast<Float>(value.get<double>()))
             : kafka::parse_number<Float>(is_word ? value.get<std::string>() : json_text(value));
     if (number) {
@@ -187,12 +188,12 @@ class Encoder {
     return {};
   }
 
-  // The first branch that takes the value, unless the value names one.
+  // Writes the value with the branch that it names, or else with the first branch that accepts it.
   Checked<> write_union(const Type& type, const SchemaJson& value, const std::string& place,
                         int depth) {
     const size_t start = out_.size();
     Checked<> written = invalid("{} is a union without a branch for this value", place);
-    bool is_named = false;  // then the error of that branch is the one to report
+    bool is_named = false;  // If the value names a branch, that branch's error is reported.
     for (const bool by_name : {true, false}) {
       for (size_t i = 0; i < type.parts.size() && ++steps_ <= encoding_steps_max; ++i) {
         const Type& branch = *type.parts[i];
@@ -215,7 +216,7 @@ class Encoder {
 
   bool is_readable_;
   std::string out_;
-  bool is_default_ = false;  // a schema's default spells a decimal as bytes
+  bool is_default_ = false;  // True while writing a default, in which a decimal is given as bytes.
   int64_t steps_ = 0;
 };
 

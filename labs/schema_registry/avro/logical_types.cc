@@ -32,7 +32,7 @@ struct TimeUnits {
   }
 
   size_t point;
-  size_t digits = 0;  // of the fraction; 0: the type is a date
+  size_t digits = 0;  // The number of digits in the fraction of a second. It is 0 for a date.
   int64_t per_second = 1;
   int64_t per_day = 1;
 };
@@ -40,8 +40,8 @@ struct TimeUnits {
 }  // namespace
 
 std::optional<std::string> TimeType::format(int64_t number) const {
-  constexpr int64_t first_day = -719'528;  // 0000-01-01
-  constexpr int64_t last_day = 2'932'896;  // 9999-12-31
+  constexpr int64_t first_day = -719'528;  // This is 0000-01-01, in days since 1970.
+  constexpr int64_t last_day = 2'932'896;  // This is 9999-12-31, in days since 1970.
   const TimeUnits units(layout);
   const int64_t day = number / units.per_day - (number % units.per_day < 0 ? 1 : 0);
   if (layout.contains('-') ? day < first_day || day > last_day : day != 0) {
@@ -84,7 +84,8 @@ std::optional<int64_t> TimeType::parse(std::string text) const {
     const int64_t second = 3600 * part(at - 8, 2) + 60 * part(at - 5, 2) + part(at - 2, 2);
     number += second * units.per_second + part(at + 1, units.digits);
   }
-  // A wrong character, a day that does not exist and an overflow all give another text.
+  // Validate by formatting again: a wrong character, an impossible date or an overflow changes the
+  // text.
   const auto narrowed = static_cast<int64_t>(number);
   return format(narrowed) == text ? std::optional(narrowed) : std::nullopt;
 }

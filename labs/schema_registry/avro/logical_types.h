@@ -13,11 +13,12 @@ struct DecimalType {
 struct TimeType {
   std::string_view name;
   Kind kind = Kind::Long;
-  std::string_view layout;  // of its text; 0 stands for a digit
+  std::string_view layout;  // The pattern of the type's text, in which 0 stands for a digit.
 
-  // ISO 8601. None outside the years 0 to 9999, or for a time that is not within a day.
+  // Formats a value in ISO 8601. Returns nullopt for a year outside 0 to 9999, or for a time of day
+  // that is outside one day.
   std::optional<std::string> format(int64_t number) const;
-  // The fraction of a second may be shorter, or absent.
+  // Parses what format() writes. The fraction of a second may be shorter, or absent.
   std::optional<int64_t> parse(std::string text) const;
 };
 

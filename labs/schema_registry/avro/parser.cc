@@ -1,4 +1,4 @@
-// From the JSON of an Avro schema to its types.
+// Parses the JSON of an Avro schema into a graph of types.
 #include <utf8proc.h>
 
 #include <algorithm>
@@ -78,7 +78,7 @@ Checked<std::vector<std::string>> aliases_in(const SchemaJson& object) {
   return aliases;
 }
 
-// JSON has no NaN, so such a default is written as a string.
+// Returns a field's default. A float's default may be a string, because JSON has no NaN.
 Checked<SchemaJson> default_of(const SchemaJson& value, const Type& type) {
   if (!value.is_string() || (type.kind != Kind::Float && type.kind != Kind::Double)) {
     return value;
@@ -95,7 +95,8 @@ class Parser {
  public:
   explicit Parser(Graph& graph) : graph_(graph) {}
 
-  // The referenced schemas come before it. They are stored, so they are not checked again.
+  // Call this after parsing the referenced schemas. Those are stored, so they are not checked
+  // again.
   void begin_main_schema(const Sources& sources) {
     is_strict_ = !sources.is_stored;
     checks_all_ = is_strict_ && !sources.is_lenient;
@@ -138,7 +139,7 @@ class Parser {
     return &type;
   }
 
-  // Once all definitions are known.
+  // Resolves names, and checks unions and defaults. Call this after all definitions are parsed.
   Checked<> resolve() {
     TRY(resolve(graph_.root));
     for (Type& type : graph_.types) {
@@ -246,7 +247,7 @@ class Parser {
       if (print_alone(*earlier) != print_alone(type)) {
         return invalid("the type {} has two definitions that differ", full);
       }
-      type.kind = Kind::Unresolved;  // whoever uses it gets the earlier one
+      type.kind = Kind::Unresolved;  // Uses of this duplicate resolve to the earlier definition.
     }
     return {};
   }
@@ -322,7 +323,7 @@ class Parser {
   }
 
   static Checked<> fill_fixed(Type& type, const SchemaJson& json) {
-    constexpr int64_t size_max = INT32_MAX - 8;  // of an array in Java
+    constexpr int64_t size_max = INT32_MAX - 8;  // This is the largest size of an array in Java.
     const SchemaJson* size = member_of(json, "size");
     type.size = size != nullptr && is_integer_of<int32_t>(*size) ? size->get<int64_t>() : -1;
     if (type.size < 0 || type.size > size_max) {
@@ -346,7 +347,7 @@ class Parser {
 
   Graph& graph_;
   bool is_strict_ = false;
-  bool checks_all_ = false;  // also namespaces and defaults
+  bool checks_all_ = false;  // Whether namespaces and defaults are checked too.
   size_t referenced_types_ = 0;
   std::map<std::string, Type*> named_;
 };

@@ -1,4 +1,4 @@
-// The text of an Avro schema. A named type is written out where it is first used.
+// Prints an Avro schema. A named type is defined where it is first used.
 #include <algorithm>
 
 #include "labs/schema_registry/avro/avro_types.h"
@@ -8,7 +8,7 @@ namespace {
 
 class Printer {
  public:
-  // `alone`: see print_alone().
+  // If `alone` is set, only that named type is defined, and docs and aliases are left out.
   Printer(std::set<std::string> known, bool sorts, const Type* alone = nullptr)
       : known_(std::move(known)), sorts_(sorts), alone_(alone) {}
 

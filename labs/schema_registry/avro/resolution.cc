@@ -1,5 +1,5 @@
-// Avro's schema resolution: whether a reader's type can read what a writer's has written.
-// Logical types do not count, and no rule knows what a field means.
+// Avro's schema resolution: whether the reader's type can read data written with the writer's type.
+// Logical types are ignored, and no rule considers what a field means.
 #include <algorithm>
 #include <utility>
 
@@ -46,7 +46,8 @@ class Resolution {
     return fatal_.empty();
   }
 
-  // A pair that is being compared counts as compatible: that ends a recursion.
+  // A pair of types that is still being compared counts as compatible, so recursive types
+  // terminate.
   bool reads(const Type& reader, const Type& writer, const std::string& place, int depth) {
     if (!is_within_limits(depth, 1 + reader.aliases.size() + writer.symbols.size())) {
       return false;
@@ -85,7 +86,8 @@ class Resolution {
     return is_fine;
   }
 
-  // Only these can read a type of that name, so a wide union needs no comparison of all pairs.
+  // Returns the union's branches with this name or alias. Only they can read a type of that name,
+  // so a wide union needs no comparison of all pairs.
   const std::vector<const Type*>& branches_named(const Type& reader, const std::string& name) {
     auto& by_name = branches_[&reader];
     if (by_name.empty()) {
@@ -99,7 +101,8 @@ class Resolution {
     return by_name[name];
   }
 
-  // Of the branches that fail, only the one of the writer's name tells why.
+  // Whether a branch of the reader's union can read the writer's type. Only the branch with the
+  // writer's kind and name reports why it cannot.
   bool some_branch_reads(const Type& reader, const Type& writer, const std::string& place,
                          int depth) {
     const bool was_telling = is_telling_;
@@ -121,7 +124,7 @@ class Resolution {
   }
 
   bool has_name_of(const Type& reader, const Type& writer) {
-    // In Java, a type in a namespace cannot name one without as its alias.
+    // In Java, an alias of a type with a namespace cannot refer to a type without one.
     const bool may_be_alias = !writer.name.space.empty() || reader.name.space.empty();
     return reader.name.simple == writer.name.simple ||
            (may_be_alias && std::ranges::count(reader.aliases, writer.name) > 0) ||
@@ -186,7 +189,8 @@ class Resolution {
   std::map<std::pair<const Type*, const Type*>, bool> verdicts_;
   std::map<const Type*, std::map<std::string, std::vector<const Type*>>> branches_;
   std::vector<std::string> found_;
-  std::string fatal_;  // no other branch can make up for it
+  // An error that ends the comparison, even if another union branch would match.
+  std::string fatal_;
   bool is_telling_ = true;
   int64_t steps_ = 0;
 };

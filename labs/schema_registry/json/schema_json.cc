@@ -10,7 +10,8 @@
 namespace kraftlab::schemas {
 namespace {
 
-// The library's own builder has no limits, and rounds a long integer.
+// Builds JSON values from parser events. The library's own builder has no limits, and rounds long
+// integers.
 class SchemaJsonBuilder : public nlohmann::json_sax<SchemaJson> {
  public:
   SchemaJsonBuilder(SchemaJson& root, Fractions fractions) : next_(&root), fractions_(fractions) {}
@@ -38,7 +39,7 @@ class SchemaJsonBuilder : public nlohmann::json_sax<SchemaJson> {
       error_ = fmt::format("an object has more than {} keys", schema_json_keys_max);
       return false;
     }
-    // Growing by itself, the object would copy its values, because its keys are const.
+    // Grow the object here. Its own reallocation would copy the values, because its keys are const.
     auto& members = open_.back()->get_ref<SchemaJson::object_t&>();
     if (members.size() == members.capacity()) {
       SchemaJson::object_t larger;

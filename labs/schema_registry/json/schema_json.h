@@ -15,11 +15,13 @@ namespace kraftlab::schemas {
 using SchemaJson = nlohmann::ordered_json;
 
 inline constexpr size_t schema_json_depth_max = 1000;
-inline constexpr size_t schema_json_keys_max = 2000;  // of one object: finding a key takes a walk
+// The limit for one object. It is low because finding a key is a linear search.
+inline constexpr size_t schema_json_keys_max = 2000;
 
 enum class Fractions : uint8_t { AsDoubles, AsWritten };
 
-// An integer beyond 64 bits becomes a binary value that holds its text. So does a fraction AsWritten.
+// Parses JSON. An integer beyond 64 bits becomes a binary value that holds its text. With
+// Fractions::AsWritten, so does every fraction.
 Checked<SchemaJson> read_schema_json(std::string_view text,
                                      Fractions fractions = Fractions::AsDoubles);
 
@@ -31,11 +33,11 @@ std::string json_text(const SchemaJson& value, bool sorts_keys = false);
 void write_json(const SchemaJson& value, std::string& out, bool sorts_keys = false);
 void write_json_string(std::string_view text, std::string& out);
 
-// 1.0, 1.0E10, "NaN".
+// These format a number as Java does, for example 1.0, 1.0E10 or "NaN".
 std::string json_number(double value);
 std::string json_number(float value);
 
-// Null or none if `object` is no object, or has no such member.
+// These return null or nullopt if `object` is not an object, or has no such member.
 const SchemaJson* member_of(const SchemaJson& object, std::string_view key);
 std::optional<std::string> text_member(const SchemaJson& object, std::string_view key);
 
@@ -46,7 +48,7 @@ bool is_integer_of(const SchemaJson& value) {
              : value.is_number_integer() && std::in_range<Integer>(value.get<int64_t>());
 }
 
-// For a message: its JSON, cut short.
+// Returns a value's JSON, shortened for an error message.
 std::string excerpt_of(const SchemaJson& value);
 
 }  // namespace kraftlab::schemas

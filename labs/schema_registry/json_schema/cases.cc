@@ -26,7 +26,7 @@ std::vector<Case> split_by(const std::vector<Case>& cases, const Nodes& branches
 
 }  // namespace
 
-// Only fractions have exclusive bounds here.
+// Returns the case's bounds. For integers, exclusive bounds are converted to inclusive ones.
 std::vector<Bound> Case::bounds() const {
   std::vector<Bound> found;
   if (kind >= Kind::String) {

@@ -8,8 +8,8 @@ namespace kraftlab::schemas::json_schema {
 
 struct Case {
   Kind kind = Kind::Null;
-  Nodes nodes = {};     // its values are valid for all of these,
-  Nodes excluded = {};  // and for none of these: the other branches of a oneOf
+  Nodes nodes = {};     // The case's values are valid for all of these schemas.
+  Nodes excluded = {};  // Its values are valid for none of these, the other branches of a oneOf.
 
   std::vector<Bound> bounds() const;
   bool implies(const Bound& bound) const;
@@ -17,9 +17,9 @@ struct Case {
   bool requires_property(const std::string& name) const;
   Nodes item_schemas(size_t at) const;
   Nodes property_schemas(const std::string& name, Validator& validator) const;
-  // All its values, if an enum or the type lists them.
+  // Returns all values of the case if an enum lists them, or if its type is null or boolean.
   std::optional<std::vector<const SchemaJson*>> values(Validator& validator) const;
-  // False if it has values, or if that is not known.
+  // Returns true only if the case provably has no values.
   bool is_empty(Validator& validator, int depth = 0) const;
 };
 

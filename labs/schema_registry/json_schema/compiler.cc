@@ -1,4 +1,4 @@
-// From the JSON of a schema and of its references to nodes.
+// Compiles the JSON of a schema and its references into a graph of nodes.
 #include <algorithm>
 #include <filesystem>
 #include <span>
@@ -87,7 +87,7 @@ void restrict_values(Node& node, std::span<const SchemaJson> values) {
   node.values = std::move(kept);
 }
 
-// For a keyword that holds no schema.
+// Adds a keyword whose value is not a schema, such as "type" or "minimum", to the node.
 void add_constraint(Node& node, const std::string& key, const SchemaJson& schema) {
   const SchemaJson& value = schema.at(key);
   if (key == "type") {
@@ -112,7 +112,7 @@ void add_constraint(Node& node, const std::string& key, const SchemaJson& schema
 
 struct Subschemas {
   Nodes listed;
-  NamedNodes named;  // a single schema has the name ""
+  NamedNodes named;  // A keyword's single schema has the name "".
 };
 
 void add_subschemas(Node& node, const std::string& key, const SchemaJson& schema,
@@ -145,7 +145,7 @@ class Compiler {
                    add_resource({&json, absolute_address("", name), draft_of(json)}));
   }
 
-  // Once all documents are known.
+  // Resolves every $ref. Call this after all documents are added.
   Checked<> link() {
     for (; !links_.empty(); links_.pop_front()) {
       const Link& next = links_.front();
@@ -189,7 +189,8 @@ class Compiler {
     return compile(*json, link.target, resource);
   }
 
-  // Returns the resource that the schema's own keywords are in.
+  // Registers a schema's $id and anchors. Returns the resource that the schema's keywords belong
+  // to.
   const Resource* note_names(const SchemaJson& json, const Resource* resource) {
     const std::string id = text_member(json, resource->draft == 4 ? "id" : "$id").value_or("");
     if (id.starts_with('#')) {
@@ -199,7 +200,8 @@ class Compiler {
           add_resource({&json, absolute_address(resource->address, id.substr(0, id.find('#'))),
                         resource->draft});
     } else if (const auto urn = text_member(json, "id"); urn && urn->starts_with("urn:")) {
-      add_resource({&json, *urn, resource->draft});  // Jackson's own generator names no draft
+      // Jackson's generator writes "id" without naming draft 4.
+      add_resource({&json, *urn, resource->draft});
     }
     for (const char* key : {"$anchor", "$dynamicAnchor"}) {
       if (const auto anchor = text_member(json, key)) {
@@ -236,7 +238,7 @@ class Compiler {
         resource->draft == 4 && (node.kinds & kinds_named("number")) == bit_of(Kind::Integer);
     if (const auto target = text_member(json, "$ref")) {
       if (resource->draft != any_draft && resource->draft <= 7) {
-        node = Node{.place = node.place};  // these drafts ignore the keywords beside $ref
+        node = Node{.place = node.place};  // Drafts up to 7 ignore the keywords beside $ref.
       }
       links_.push_back({&node, *target, resource});
     }

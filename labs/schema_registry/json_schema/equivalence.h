@@ -46,8 +46,8 @@ class Equivalence {
     return same_constraints(*a, *b) && proofs_.prove({a, b}, proof).has_value();
   }
 
-  // The first unchecked keyword that differs; empty: none does. The target of a dynamic reference
-  // is not known, so it always differs.
+  // Returns the first unchecked keyword that differs, or an empty string if none does. The target
+  // of a dynamic reference is unknown, so such a reference always differs.
   std::string changed_keyword(const Node& a, const Node& b) {
     for (const Node* side : {&a, &b}) {
       for (const auto& entry : side->unchecked) {

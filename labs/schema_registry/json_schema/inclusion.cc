@@ -25,7 +25,7 @@ class Inclusion {
                                [&](const Node* node) { return equivalence_.same(&reader, node); });
   }
 
-  // The writer's values are valid for all of `writer`.
+  // Checks that `reader` accepts every value that is valid for all schemas in `writer`.
   Checked<> reads(const Node* reader, const Nodes& writer) {
     if (reader == nullptr || is_among(*reader, writer)) {
       return {};
@@ -105,7 +105,8 @@ class Inclusion {
     return reader.values ? "enum" : "";
   }
 
-  // The meaning of unevaluatedItems and unevaluatedProperties changes with the keywords beside them.
+  // Fails if the reader changes a keyword that is not analyzed. unevaluatedItems and
+  // unevaluatedProperties always fail, because their meaning depends on the keywords beside them.
   Checked<> keeps_unchecked(const Node& reader, const Case& written) {
     std::string changed;
     for (const auto& entry : reader.unchecked) {
@@ -180,7 +181,8 @@ class Inclusion {
     return {};
   }
 
-  // The position after the longest prefix stands for all later ones.
+  // Compares arrays item by item. The position after the longest prefixItems stands for all later
+  // ones.
   Checked<> reads_items(const Node& reader, const Case& written) {
     size_t last = reader.prefix_items.size();
     for (const Node* node : written.nodes) {
@@ -199,7 +201,8 @@ class Inclusion {
                                 [&](const Case& common) { return common.is_empty(validator_); });
   }
 
-  // Of the branches that fail, one that shares values with the writer tells why.
+  // Checks that some branch accepts the writer's case. If none does, the error comes from a branch
+  // that shares values with the writer.
   Checked<> some_branch_reads(const Nodes& branches, const Case& written, bool is_exclusive) {
     std::vector<std::string> reasons;
     for (const Node* branch : branches) {
@@ -218,7 +221,8 @@ class Inclusion {
   }
 
   Checked<> only_branch_reads(const Node& chosen, const Nodes& branches, const Case& written) {
-    size_t next = 0;  // most branches keep their order, so this one is tried first
+    // The next excluded branch to try first, because branches usually keep their order.
+    size_t next = 0;
     for (const Node* other : branches) {
       if (other == &chosen) {
         continue;
@@ -240,8 +244,8 @@ class Inclusion {
   Proofs<std::pair<const Node*, Nodes>> proofs_;
 };
 
-// The comparison finds the unchecked keywords that the reader adds or changes. This finds those that
-// it removes. They are counted, because a keyword may move to another place.
+// Fails if the reader removes a keyword that is not analyzed. Inclusion finds only additions and
+// changes. The keywords are counted, because one may move within the schema.
 Checked<> check_removed_keywords(const Graph& reader, const Graph& writer) {
   std::map<std::string_view, int64_t> kept;
   for (const Node& node : reader.nodes) {

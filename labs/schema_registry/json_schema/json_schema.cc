@@ -1,4 +1,4 @@
-// A payload of a JSON Schema is the JSON itself.
+// With a JSON Schema, a record's payload is the JSON text itself.
 #include "labs/schema_registry/json_schema/nodes.h"
 
 namespace kraftlab::schemas {
@@ -47,7 +47,8 @@ class JsonSchema : public ParsedSchema {
 
  private:
   SchemaJson json_;
-  Checked<std::unique_ptr<json_schema::Graph>> graph_;  // a stored schema may be invalid
+  // This holds an error if a stored schema is invalid.
+  Checked<std::unique_ptr<json_schema::Graph>> graph_;
 };
 
 }  // namespace

@@ -67,11 +67,12 @@ bool is_names(const SchemaJson& value) {
   return value.is_array() && std::ranges::all_of(value, &SchemaJson::is_string);
 }
 
-// RE2 lacks some of JavaScript's syntax, such as lookahead, so not each of its errors counts.
+// Whether a text is a plausible regular expression. RE2 lacks some of JavaScript's syntax, such as
+// lookahead, so only some of its errors count.
 bool is_pattern(const std::string& text) {
   using re2::RE2;
   RE2::Options options(RE2::Quiet);
-  options.set_max_mem(1 << 10);  // the pattern is only parsed
+  options.set_max_mem(1 << 10);  // Little memory is enough, because only the syntax matters.
   const RE2::ErrorCode error = RE2(text, options).error_code();
   return error != RE2::ErrorMissingParen && error != RE2::ErrorUnexpectedParen &&
          error != RE2::ErrorMissingBracket && error != RE2::ErrorRepeatArgument;
@@ -99,7 +100,7 @@ const Keyword* keyword_named(std::string_view name, int draft) {
 
 unsigned kinds_named(const SchemaJson& type) {
   unsigned kinds = 0;
-  for (const SchemaJson& name : type) {  // a string is its own only item
+  for (const SchemaJson& name : type) {  // Iterating over a JSON string yields the string itself.
     const auto* found =
         std::ranges::find(kind_names, name.is_string() ? name.get<std::string>() : "");
     if (found == kind_names.end() || type.is_object()) {

@@ -21,7 +21,7 @@ enum class Shape : uint8_t {
   List,
   Names,
   Types,
-  Schema,  // from here on, the value holds schemas
+  Schema,  // This shape and all later ones hold schemas.
   Schemas,
   SchemaOrSchemas,
   NamedSchemas,
@@ -36,11 +36,11 @@ struct Keyword {
   int last_draft = 2020;
 };
 
-// Null: the draft has no such keyword.
+// Returns the keyword's definition, or null if the draft has no such keyword.
 const Keyword* keyword_named(std::string_view name, int draft);
-// The error says what the value must be.
+// Checks a keyword's value. The error is a phrase for what the value must be, such as "a string".
 Checked<> check_shape(Shape shape, const SchemaJson& value);
-// Of the value of "type". 0: it is invalid.
+// Returns the bits of the kinds that a value of "type" names, or 0 if the value is invalid.
 unsigned kinds_named(const SchemaJson& type);
 
 }  // namespace kraftlab::schemas::json_schema

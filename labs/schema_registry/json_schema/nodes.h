@@ -27,11 +27,11 @@ constexpr unsigned bit_of(Kind kind) {
 
 inline constexpr size_t place_bytes_max = 300;
 
-// On a number, or on the size of a string, an array or an object.
+// A minimum or a maximum for a number, or for the size of a string, an array or an object.
 struct Bound {
   std::string keyword;
   unsigned kinds = 0;
-  int direction = 0;  // 1: a minimum; -1: a maximum
+  int direction = 0;  // 1 for a minimum, and -1 for a maximum.
   bool is_exclusive = false;
   Decimal limit;
 
@@ -47,15 +47,16 @@ using NamedNodes = std::map<std::string, const Node*>;
 
 // A keyword whose changes are not analyzed.
 struct Unchecked {
-  NamedNodes schemas;  // a single schema has the name ""
-  std::string data;    // the canonical text of anything else
+  NamedNodes schemas;  // A keyword's single schema has the name "".
+  std::string data;    // The canonical text of a value that holds no schema.
 };
 
 struct Node {
-  std::string place;  // "#/properties/id"
+  std::string place;  // The schema's location for messages, such as "#/properties/id".
   unsigned kinds = all_kinds;
-  bool needs_plain_integers = false;  // in draft 4, 1.0 is not an integer
-  std::optional<std::map<std::string, const SchemaJson*>> values;  // by their canonical text
+  bool needs_plain_integers = false;  // In draft 4, 1.0 is not an integer.
+  // The values that "enum" and "const" allow, by their canonical text.
+  std::optional<std::map<std::string, const SchemaJson*>> values;
   std::vector<Bound> bounds;
   std::optional<Decimal> multiple_of;
   std::optional<std::string> pattern;
@@ -64,12 +65,12 @@ struct Node {
 
   NamedNodes properties;
   std::set<std::string> required;
-  const Node* additional = nullptr;  // null: anything, as for `items`
+  const Node* additional = nullptr;  // The schema of additionalProperties. Null allows anything.
   Nodes prefix_items;
   const Node* items = nullptr;
   bool has_unique_items = false;
 
-  Nodes all_of;  // with the target of $ref
+  Nodes all_of;  // This also holds the target of a $ref.
   Nodes any_of;
   Nodes one_of;
   std::map<std::string, Unchecked> unchecked;
@@ -83,17 +84,20 @@ struct Graph {
   const Node* root = nullptr;
 };
 
-// Fails for an invalid keyword, and for a $ref that leads nowhere. It fetches nothing.
+// Compiles a schema. It fails for an invalid keyword or an unresolved $ref, and never fetches a
+// URL.
 Checked<std::unique_ptr<Graph>> compile(const Sources& sources);
 
 Kind kind_of(const SchemaJson& value);
-// Equal values have the same text: 1 and 1.0, or objects with their keys in another order.
+// Returns a text that is the same for equal values, such as 1 and 1.0, or objects with reordered
+// keys.
 std::string canonical_text(const SchemaJson& value);
 
 // Validates values. It also holds the limits of a comparison that uses it.
 class Validator {
  public:
-  // Counts one step and one level of recursion. False: the work must stop.
+  // Counts one step of work and one level of recursion. It converts to false when the work must
+  // stop.
   class Step {
    public:
     explicit Step(Validator& validator, size_t cost = 1);
@@ -109,7 +113,7 @@ class Validator {
   Checked<> validate(const Node* node, const SchemaJson& value);
   // The schemas that apply to the property of this name.
   Nodes property_schemas(const Node& node, const std::string& name);
-  // If it is not empty, no result counts, and it says why.
+  // Returns why the validator gave up. If that is not empty, all of its results are unreliable.
   const std::string& undecided() const { return undecided_; }
 
  private:
@@ -124,8 +128,9 @@ class Validator {
   int depth_ = 0;
 };
 
-// Empty only if each value that is valid for `writer` is valid for `reader`, once the defaults
-// of the reader's new required properties are filled in.
+// Returns why `reader` cannot read `writer`'s data. The result is empty only if every value that is
+// valid for `writer` is valid for `reader`, once the defaults of new required properties are filled
+// in.
 std::vector<std::string> obstacles(const Graph& reader, const Graph& writer);
 
 }  // namespace kraftlab::schemas::json_schema

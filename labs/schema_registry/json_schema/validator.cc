@@ -12,7 +12,8 @@ namespace {
 constexpr size_t steps_max = 2'000'000;
 constexpr int recursion_max = 600;
 
-// What a bound applies to. None: a number is beyond the limits of Decimal.
+// Returns what a bound applies to: a number's value, or else the size. Returns nullopt if a number
+// exceeds the limits of Decimal.
 std::optional<Decimal> measure_of(const SchemaJson& value) {
   if (value.is_string()) {
     return Decimal::of(

@@ -109,7 +109,8 @@ class Comparison {
     }
   }
 
-  // A oneof's name is not in the data, so a renamed one is found by its members.
+  // Checks that the reader's oneof keeps all members. A oneof's name is not in the data, so a
+  // renamed oneof is found by its members.
   void check_members(const pb::Descriptor& reader, const pb::OneofDescriptor& written) {
     const auto oneof_with = [&](int member) {
       const Field* read = reader.FindFieldByNumber(written.field(member)->number());
@@ -127,7 +128,8 @@ class Comparison {
     }
   }
 
-  // A oneof keeps one of its fields, so the writer must not be able to set two.
+  // A oneof holds only one field at a time, so the writer must not be able to set two of its
+  // fields.
   void check_moves(const pb::OneofDescriptor& oneof, const pb::Descriptor& writer) {
     const Field* first = nullptr;
     for (int i = 0; i < oneof.field_count(); ++i) {

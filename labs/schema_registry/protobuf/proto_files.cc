@@ -26,9 +26,10 @@ namespace {
 
 constexpr size_t package_bytes_max = 511;
 constexpr size_t import_depth_max = 200;
-constexpr int ranges_max = 1000;  // the library compares each with each
+// The limit on a type's reserved and extension ranges. The library compares every pair of them.
+constexpr int ranges_max = 1000;
 
-// Keeps the first error. The library renamed these functions in its version 22.
+// Collects the first error. libprotobuf renamed these virtual functions in version 22.
 struct FirstError : pb::io::ErrorCollector, pb::DescriptorPool::ErrorCollector {
 #if GOOGLE_PROTOBUF_VERSION >= 4022000
   using Text = absl::string_view;
@@ -58,7 +59,8 @@ struct FirstError : pb::io::ErrorCollector, pb::DescriptorPool::ErrorCollector {
   std::string text;
 };
 
-// A static program has only those that it names.
+// Returns one of Protobuf's well-known files, or null. They are listed by type, because a
+// statically linked program contains only the types that it names.
 const pb::FileDescriptor* well_known(std::string_view name) {
   for (const pb::Descriptor* type :
        {pb::Any::descriptor(), pb::Api::descriptor(), pb::FileDescriptorProto::descriptor(),
@@ -85,7 +87,8 @@ bool nests_too_deeply(std::string_view text) {
   return depth > nesting_max;
 }
 
-// protoc gives each field its name in JSON, and a client's library may or may not keep it.
+// Removes each json_name that equals the default. protoc sets it for every field, and only some
+// clients' libraries keep it.
 void drop_usual_json_names(pb::RepeatedPtrField<pb::FieldDescriptorProto>& fields) {
   for (pb::FieldDescriptorProto& field : fields) {
     std::string usual;
@@ -167,7 +170,8 @@ Checked<pb::FileDescriptorProto> parse_file(std::string_view text) {
   return file;
 }
 
-// A pool that keeps unknown options also makes up a placeholder for each unknown type.
+// Fails for an undefined type. A pool that allows unknown options also creates a placeholder for
+// each unknown type.
 Checked<> check_defined(const auto& user, const auto* type) {
   if (type != nullptr && type->is_placeholder()) {
     return invalid(R"({}: "{}" is not defined. Declare it, or import its file)",
@@ -240,8 +244,8 @@ class Linker {
   }
 
  private:
-  // A client may register its own copy of a well-known file. That of a newer Protobuf may not
-  // parse here.
+  // Finds an imported file. The built-in copy of a well-known file wins, because a client's copy
+  // may come from a newer Protobuf and fail to parse here.
   Checked<pb::FileDescriptorProto> find_import(const std::string& name) const {
     if (const pb::FileDescriptor* known = well_known(name)) {
       pb::FileDescriptorProto file;

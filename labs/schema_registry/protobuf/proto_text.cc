@@ -11,7 +11,8 @@
 namespace kraftlab::schemas::proto {
 namespace {
 
-using Statements = std::vector<std::string>;  // whole lines; a block is one statement
+// Each statement consists of whole lines. A block is one statement.
+using Statements = std::vector<std::string>;
 
 Statements statements_in(std::string_view text) {
   const size_t indent = text.find_first_not_of(' ');
@@ -40,7 +41,8 @@ void edit_block(std::string& block, const auto& edit) {
   block.replace(start, size, kafka::join_with("", body));
 }
 
-// That of a oneof is the number of its first field. 0: the statement is not a field.
+// Returns a field's number, or 0 if the statement is not a field. A oneof has its first field's
+// number.
 int field_number(std::string statement) {
   int number = 0;
   if (begins(statement, "oneof ")) {
@@ -68,7 +70,7 @@ void sort_fields(Statements& body) {
   std::ranges::transform(numbered, body.begin(), &std::pair<int, std::string>::second);
 }
 
-// A map field and a group each declare a nested type.
+// Counts the nested types that a statement declares implicitly: one for each map field and group.
 int types_declared_by(std::string statement) {
   int count = 0;
   if (begins(statement, "oneof ") || begins(statement, "extend ")) {
@@ -85,7 +87,8 @@ int types_declared_by(std::string statement) {
   return count;
 }
 
-// Empty: it is another kind of statement.
+// Returns the name of the message that a statement declares, or an empty string for other
+// statements.
 std::string message_name(std::string_view statement) {
   if (!begins(statement, "message ")) {
     return {};
@@ -94,8 +97,9 @@ std::string message_name(std::string_view statement) {
   return std::string(statement.substr(0, statement.find(' ')));
 }
 
-// The library prints nested messages before all fields. That would change their indexes, by which
-// a payload names its message. So each one waits until the types before it are declared.
+// Restores the order of nested messages. The library prints them before all fields, which would
+// change the indexes by which a payload names its message. So each is placed after the types before
+// it.
 void arrange_message(std::string& block, const pb::Descriptor& message, bool sorts) {
   edit_block(block, [&](Statements& body) {
     if (sorts) {
@@ -120,7 +124,8 @@ void arrange_message(std::string& block, const pb::Descriptor& message, bool sor
   });
 }
 
-// The parser has put a space between all tokens. Other parsers reject one after a minus sign.
+// Formats an option's aggregate value. The parser has put a space between all tokens, but other
+// parsers reject a space after a minus sign.
 std::string aggregate_text(std::string_view tokens) {
   std::string text;
   char quote = 0;
@@ -155,7 +160,8 @@ std::string option_text(const std::string& printed) {
   return fmt::format("{} = {}", kafka::join_with(".", names), value);
 }
 
-// The library prints an option that it does not know as the message that describes it.
+// Restores unknown options to their source form. The library prints each as an
+// uninterpreted_option.
 std::string with_unknown_options(std::string_view rest) {
   constexpr std::string_view opening = "uninterpreted_option = {\n";
   std::string text;
@@ -178,7 +184,7 @@ std::string print(const pb::FileDescriptor& file, Spelling spelling) {
     return std::ranges::find_if(statements,
                                 [&](const std::string& one) { return begins(one, words); });
   };
-  // KafkaJS's client takes the first type for the message.
+  // Move enums after messages, because KafkaJS's client uses the first type as the message.
   if (file.enum_type_count() > 0 && file.message_type_count() > 0) {
     std::rotate(std::min(first("enum "), first("message ")), first("message "), statements.end());
   }

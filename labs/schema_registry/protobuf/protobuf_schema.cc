@@ -1,5 +1,5 @@
-// A payload begins with the place of its message in the schema: how many indexes follow, and the
-// index on each level of nesting. A single 0 stands for the first message.
+// A payload begins with the path to its message in the schema: the number of indexes, and then the
+// index at each level of nesting. A single 0 stands for the first message.
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/util/json_util.h>
@@ -21,8 +21,8 @@ namespace {
 
 namespace pb = google::protobuf;
 
-// The nested messages that an index may mean. kraftlab 0.4 stored them before all maps and groups,
-// each of which also takes an index. So a message may have lost that many places.
+// Adds the nested messages that `index` may refer to. kraftlab 0.4 stored them before all maps and
+// groups, which also take indexes. So a message's stored index may be too low by their number.
 void add_legacy_candidates(const pb::Descriptor& outer, int64_t index,
                            std::vector<const pb::Descriptor*>& types) {
   int places = 0;
@@ -61,7 +61,7 @@ class ProtobufSchema : public ParsedSchema {
     return proto::obstacles(*files_.main, *dynamic_cast<const ProtobufSchema&>(writer).files_.main);
   }
 
-  // KafkaJS's client writes no indexes.
+  // If decoding fails, this tries the first message without indexes, which is what KafkaJS writes.
   Checked<std::string> decode(std::string_view payload) const override {
     std::string_view rest = payload;
     const auto type = take_message_type(rest);
@@ -98,7 +98,7 @@ class ProtobufSchema : public ParsedSchema {
 
   Checked<std::string> encode(std::string_view json, std::string_view name) const override {
     const pb::Descriptor* type = TRY(message_named(std::string(name)));
-    TRY(read_schema_json(json));  // its limits, and its words for a mistake
+    TRY(read_schema_json(json));  // Parse first, to get this parser's limits and error messages.
     const auto message = new_message(*type);
     if (const auto status = pb::util::JsonStringToMessage(std::string(json), message.get());
         !status.ok()) {
@@ -132,7 +132,8 @@ class ProtobufSchema : public ParsedSchema {
 #if GOOGLE_PROTOBUF_VERSION >= 5026000
     options.always_print_fields_with_no_presence = true;
 #else
-    options.always_print_primitive_fields = files_.is_proto3;  // in proto2, unset is not 0
+    // In proto2, an unset field differs from 0, so it is not printed.
+    options.always_print_primitive_fields = files_.is_proto3;
 #endif
     std::string json;
     if (const auto status = pb::util::MessageToJsonString(*message, &json, options); !status.ok()) {
@@ -156,7 +157,8 @@ class ProtobufSchema : public ParsedSchema {
     return message->ByteSizeLong() == bytes;
   }
 
-  // Empty unless the indexes name a nested message.
+  // Consumes a payload's indexes, and returns the nested messages that they may mean. The result is
+  // empty for a top-level message.
   Checked<std::vector<const pb::Descriptor*>> take_legacy_candidates(
       std::string_view& payload) const {
     const int64_t levels = TRY(take_varint(payload));
@@ -216,7 +218,8 @@ class ProtobufSchema : public ParsedSchema {
 Parsed parse_protobuf(const Sources& sources) {
   try {
     auto files = TRY(proto::link(sources));
-    // A descriptor can say what no text can, and the text is stored.
+    // Parse the printed text again. That text is what gets stored, and a descriptor may not be
+    // printable.
     if (!sources.is_stored || kafka::from_base64(sources.text)) {
       files = TRY(proto::link({proto::print(*files.main, {}), sources.referenced}));
     }

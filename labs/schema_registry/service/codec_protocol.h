@@ -6,7 +6,7 @@
 //   decode-legacy ID PAYLOAD
 //   encode ID JSON MESSAGE
 //
-// A message is its size in 8 bytes, and then each string after its size as a varint.
+// On the wire, a message is its size in 8 bytes, followed by each string with a varint size prefix.
 #pragma once
 
 #include <sys/socket.h>

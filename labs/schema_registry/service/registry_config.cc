@@ -15,7 +15,7 @@ constexpr auto without_meaning = std::to_array<std::string_view>(
      "tools.log4j.", "heap.opts", "jmx.", "opts", "jvm.", "cub.", "mode.mutability",
      "kafkastore.zk.", "kafkastore.connection.url"});
 
-// Each property is taken once; what is left over has no effect.
+// Unread: hands out each property once. The properties that remain are those that nothing has used.
 class Unread {
  public:
   explicit Unread(kafka::ClientProperties properties) : properties_(std::move(properties)) {}
@@ -60,7 +60,8 @@ Checked<std::vector<kafka::HostPort>> listeners_in(const std::string& list) {
   return listeners;
 }
 
-// Confluent's files write a protocol before each address. Of several, security.protocol chooses.
+// Removes the protocol that Confluent's files write before each address. If the list has addresses
+// for `protocol`, those for other protocols are dropped.
 std::string without_protocols(const std::string& list, const std::string& protocol) {
   std::vector<std::string> addresses;
   for (const std::string& item : split_at(',', list)) {

@@ -1,14 +1,14 @@
-// The registry's properties, under the names of Confluent's. None is ignored in silence, except
-// those that only its JVM or its election of a leader need.
+// The registry's properties, with Confluent's names. Only those for Confluent's JVM or leader
+// election are ignored without a warning.
 #pragma once
 
 #include "labs/schema_registry/service/schema_log.h"
 
 namespace kraftlab::schemas {
 
-// What web pages may do (CORS). Each is a list with commas.
+// What web pages may do (CORS). Each value is a comma-separated list.
 struct AllowedPages {
-  std::string origins;  // * stands for all
+  std::string origins;  // * allows all origins.
   std::string methods;
   std::string headers;
 };
@@ -17,14 +17,15 @@ struct RegistryConfig {
   std::vector<kafka::HostPort> listeners;
   SchemaLog::Plan log;
   const Level* level = nullptr;
-  bool is_lenient = false;  // see Sources
+  bool is_lenient = false;  // Whether Avro's defaults and namespaces go unchecked.
   AllowedPages pages;
   int64_t start_timeout_ms = 0;
   int64_t timeout_ms = 0;
-  std::vector<std::string> without_effect;  // for a warning
+  std::vector<std::string> without_effect;  // The properties that cause a warning at startup.
 };
 
-// `client` has properties of the Kafka client; those after `kafkastore.` go over them.
+// `client` holds the Kafka client's properties. Properties with the prefix `kafkastore.` override
+// them.
 Checked<RegistryConfig> registry_config(const kafka::ClientProperties& properties,
                                         kafka::ClientProperties client);
 

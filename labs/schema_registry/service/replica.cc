@@ -9,7 +9,8 @@ namespace {
 
 using kafka::ErrorCode;
 
-constexpr std::chrono::milliseconds turn_wait_max{500};  // for another request's use of the log
+// How long a request waits while another request uses the log.
+constexpr std::chrono::milliseconds turn_wait_max{500};
 constexpr std::chrono::seconds trouble_remembered{3};
 
 bool needs_no_broker(const Outcome<Decision>& decision) {
@@ -20,7 +21,7 @@ bool needs_no_broker(const Outcome<Decision>& decision) {
 
 }  // namespace
 
-// A wrong sequence means that another registry was faster.
+// A sequence error is retriable here, because it means that another registry wrote first.
 bool is_passing(const kafka::ToolError& error) {
   return kafka::is_retriable(error) || error.code == ErrorCode::OutOfOrderSequenceNumber ||
          error.code == ErrorCode::DuplicateSequenceNumber;
@@ -64,7 +65,8 @@ kafka::ToolResult<> Replica::read_log() {
   return {};
 }
 
-// The marker also keeps the batch from being compacted away, and with it the latest sequence.
+// Runs `decide`. A batch with a tombstone also gets a NOOP record with the highest id. That record
+// keeps compaction from removing the batch, and with it the latest sequence number.
 Outcome<Decision> Replica::decided(const Decide& decide) const {
   const std::scoped_lock lock(store_mutex_);
   Decision decision = TRY(decide(store_));

@@ -1,6 +1,6 @@
-// Replica: a store that follows the registry's topic. It reads what is new before each decision, and
-// gives an answer only once it has read the decision's records back. It has no thread, and an idle
-// one sends nothing. While the brokers do not answer, it still serves what it knows.
+// Replica: a store that follows the registry's topic. It reads new records before each decision,
+// and responds only once it has read the decision's records back. It has no thread, and sends
+// nothing while idle. While the brokers are unreachable, it still serves what it knows.
 //
 // Thread: any; each call may block.
 #pragma once
@@ -20,13 +20,13 @@ class Replica {
 
   Replica(SchemaLog::Plan plan, const Level& usual_level, Warn warn);
 
-  // One try.
+  // Reads the topic to its end, without retries.
   kafka::ToolResult<> catch_up();
 
-  // Tries for `timeout_ms`.
+  // Runs a request's decision and stores its records, retrying for up to `timeout_ms`.
   Outcome<Decision> run(const Decide& decide, int64_t timeout_ms);
 
-  // Calls `look` with the store as it is.
+  // Calls `look` with the current store, without reading the topic first.
   auto with_store(const auto& look) const {
     const std::scoped_lock lock(store_mutex_);
     return look(store_);
@@ -43,13 +43,13 @@ class Replica {
   Warn warn_;
   mutable std::mutex store_mutex_;
   Store store_;
-  std::optional<Store> reloading_;  // replaces store_ once it has the whole topic
-  std::timed_mutex log_mutex_;      // held from a decision until its records are read back
+  std::optional<Store> reloading_;  // Replaces store_ once it has read the whole topic.
+  std::timed_mutex log_mutex_;      // Held from a decision until its records are read back.
   SchemaLog log_;
   std::atomic<Clock::time_point> troubled_until_ = Clock::time_point();
 };
 
-// Whether the same may succeed later.
+// Whether an operation that failed with this error may succeed later.
 bool is_passing(const kafka::ToolError& error);
 
 }  // namespace kraftlab::schemas

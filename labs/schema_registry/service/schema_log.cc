@@ -16,11 +16,13 @@ namespace {
 using kafka::ErrorCode;
 using kafka::ToolResult;
 
-constexpr int64_t shared_producer_id =
-    0x5343'4845'4D41'5321;  // far above those that a cluster gives
+// This id is far above those that a cluster assigns.
+constexpr int64_t shared_producer_id = 0x5343'4845'4D41'5321;
 constexpr int32_t log_fetch_bytes = 1 << 20;
 constexpr size_t plain_batch_bytes_max = 512 << 10;
-constexpr std::chrono::minutes reading_pause_max{1};  // far below the usual delete.retention.ms
+// After a longer pause, tombstones may have been removed, so a gap restarts the reading. The limit
+// is far below the usual delete.retention.ms.
+constexpr std::chrono::minutes reading_pause_max{1};
 
 std::unexpected<kafka::ToolError> broker_error(ErrorCode code,
                                                const std::optional<std::string>& message = {}) {
@@ -162,7 +164,8 @@ ToolResult<bool> SchemaLog::fetch() {
   if (const auto whole = read(data.records.bytes); !whole) {
     return broker_error(whole.error().code, whole.error().message);
   }
-  if (position_ == before && position_ != data.high_watermark) {  // a new leader, or a quota
+  // A new leader or a quota can cause a fetch without progress.
+  if (position_ == before && position_ != data.high_watermark) {
     return broker_error(ErrorCode::OffsetNotAvailable);
   }
   return position_ >= data.high_watermark;

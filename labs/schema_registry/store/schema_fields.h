@@ -1,4 +1,4 @@
-// A schema as fields of JSON. They are the same in `_schemas` and in the REST API. Pure.
+// Converts between a schema and its JSON fields, which are the same in `_schemas` and the REST API.
 #pragma once
 
 #include "labs/schema_registry/json/schema_json.h"
@@ -6,14 +6,14 @@
 
 namespace kraftlab::schemas {
 
-// From "schemaType", "references" and "schema".
+// Reads a schema from the fields "schemaType", "references" and "schema".
 Checked<Schema> schema_in(const SchemaJson& object);
-// What is usual is left out: the type AVRO, and no references.
+// Adds a schema's fields to `object`. It omits the defaults: the type AVRO, and empty references.
 void add_schema(const Schema& schema, SchemaJson& object);
 
 SchemaJson other_fields_of(const Version& version);
 
-// None if it is absent or something else.
+// Returns an integer member of the object, or nullopt if it is missing or not a 32-bit integer.
 std::optional<int32_t> integer_in(const SchemaJson& object, std::string_view key);
 
 }  // namespace kraftlab::schemas

@@ -107,7 +107,7 @@ std::string Store::mode_of(std::string_view subject) const {
   return mode(subject) == nullptr || global == "READONLY_OVERRIDE" ? global : *mode(subject);
 }
 
-// Of two references with one name, the nearer one counts.
+// If two references have the same name, the one that is fewer steps from `schema` wins.
 Checked<Sources> Store::sources_of(const Schema& schema) const {
   Sources sources{.text = schema.text};
   std::set<std::string_view> names;

@@ -22,7 +22,8 @@
 namespace kraftlab::schemas {
 
 inline constexpr const char* usual_topic = "_schemas";
-inline constexpr size_t references_max = 1000;  // of one schema, with those of its references
+// The limit for one schema, including indirect references.
+inline constexpr size_t references_max = 1000;
 inline constexpr size_t referenced_bytes_max = 16 << 20;
 
 struct VersionKey {
@@ -47,41 +48,43 @@ struct Schema {
   bool operator==(const Schema&) const = default;
 };
 
-// Whether kraftlab 0.4 may have stored another text for it.
+// Whether kraftlab 0.4 may have stored this schema with a different text than this release does.
 inline bool has_legacy_spelling(const Schema& schema) {
   return schema.type != "AVRO";
 }
 
 struct Version {
   int32_t id = 0;
-  bool is_deleted = false;        // softly: its id still resolves
-  std::string other_fields = {};  // as JSON: metadata, and what another registry wrote
+  bool is_deleted = false;        // True after a soft deletion. The id still resolves.
+  std::string other_fields = {};  // JSON with the metadata, and any fields from another registry.
 };
 
-// By a hash of their meaning, the versions up to `highest`. See find_version() in matching.h.
+// Maps the hash of a schema's normalized text to its versions. It covers the versions up to
+// `highest`. See find_version() in matching.h.
 struct VersionIndex {
   std::unordered_multimap<size_t, int32_t> versions;
   int32_t highest = 0;
 };
 
 struct Subject {
-  std::map<int32_t, Version> versions;  // never empty
-  std::set<int32_t> live;               // those that are not deleted
+  std::map<int32_t, Version> versions;  // A subject has at least one version.
+  std::set<int32_t> live;               // The versions that are not soft-deleted.
   mutable std::unique_ptr<VersionIndex> index;
 };
 
 struct StoredSchema {
   Schema schema;
-  std::set<VersionKey> versions;  // never empty
+  std::set<VersionKey> versions;  // The versions that use this schema. There is at least one.
 };
 
 struct Level {
   std::string_view name;
-  bool is_backward = false;    // the new schema reads old data
-  bool is_forward = false;     // old schemas read new data
-  bool is_transitive = false;  // against all versions, not only the latest
+  bool is_backward = false;    // The new schema must read old data.
+  bool is_forward = false;     // Old schemas must read new data.
+  bool is_transitive = false;  // The check covers all versions, not only the latest.
 };
-const Level* level_named(std::string_view name);  // in any case; null: there is none
+// Returns the compatibility level with this name, ignoring case, or null if there is none.
+const Level* level_named(std::string_view name);
 
 struct Config {
   const Level* level = nullptr;
@@ -102,32 +105,35 @@ class Store {
   explicit Store(const Level& usual_level = *level_named("BACKWARD"))
       : usual_level_(&usual_level) {}
 
-  // An error says why the record is skipped.
+  // Applies one record of the topic. An error says why the record was skipped.
   Checked<> apply(const LogRecord& record);
-  // A store that knows only this one's highest id.
+  // Returns an empty store that keeps this store's highest id.
   Store emptied() const;
 
   const std::map<std::string, Subject, std::less<>>& subjects() const { return subjects_; }
-  const Subject* subject(std::string_view name) const;  // null: there is none, as with the next
+  // These three lookups return null if the item does not exist.
+  const Subject* subject(std::string_view name) const;
   const Version* version(const VersionKey& key) const;
   const StoredSchema* schema(int32_t id) const;
-  std::vector<int32_t> ids_of(const Schema& schema) const;  // several only after an import
+  // Returns a schema's ids. It can have several only after an import.
+  std::vector<int32_t> ids_of(const Schema& schema) const;
   int32_t highest_id() const { return highest_id_; }
   bool is_legacy(int32_t id) const { return id <= highest_legacy_id_.value_or(id); }
   std::set<int32_t> referrers(const VersionKey& key) const;
 
-  // A subject's own; that of "" is the global one.
+  // These return a subject's own setting, or null. The subject "" has the global setting.
   const Config* config(std::string_view subject) const;
   const std::string* mode(std::string_view subject) const;
-  // What holds for it.
+  // These return a subject's effective setting, which falls back to the global one.
   const Level& level_of(std::string_view subject) const;
   bool normalizes(std::string_view subject) const;
   std::string mode_of(std::string_view subject) const;
 
-  // Fails if a reference is missing, or there are too many.
+  // Collects the texts of a schema and its references. Fails if one is missing, or there are too
+  // many.
   Checked<Sources> sources_of(const Schema& schema) const;
 
-  // The records that make a change. Without a value, they delete.
+  // These build the records for a change, without applying it. Passing nullopt deletes a setting.
   static LogRecords set_version(const VersionKey& key, const Version& version,
                                 const Schema& schema);
   LogRecords delete_softly(const std::string& subject) const;
@@ -135,7 +141,9 @@ class Store {
   LogRecords set_config(const std::string& subject, const std::optional<Config>& config) const;
   LogRecords set_mode(const std::string& subject, const std::optional<std::string>& mode) const;
   LogRecord keep_highest_id() const;
-  LogRecords end_legacy_ids() const;  // none after the first time
+  // Returns the record that marks the highest id from kraftlab 0.4, unless the store already has
+  // it.
+  LogRecords end_legacy_ids() const;
 
  private:
   Checked<> put(const VersionKey& key, Version version, Schema schema);
@@ -149,7 +157,8 @@ class Store {
   std::map<VersionKey, std::set<int32_t>> referrers_;
   std::map<std::string, Config, std::less<>> configs_;
   std::map<std::string, std::string, std::less<>> modes_;
-  // Compaction goes by a key's bytes, so a deletion must also name those of other writers.
+  // The other JSON spellings of each key that other registries have written. Compaction compares a
+  // key's bytes, so a deletion needs a tombstone for each spelling.
   std::map<std::string, std::set<std::string>> other_spellings_;
   int32_t highest_id_ = 0;
   std::optional<int32_t> highest_legacy_id_;

@@ -1,4 +1,4 @@
-// A key or value as serializers write it. Pure.
+// The wire format in which serializers write a key or a value with its schema id. Pure.
 //
 //   | 0 | the schema's id, 4 bytes, highest first | payload |
 #pragma once

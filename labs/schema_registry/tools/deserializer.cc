@@ -1,4 +1,5 @@
-// The consumers' side: replaces a key or value by its JSON, before the plain formatter prints it.
+// The console consumers' deserializer: replaces a key or value with its JSON, before the plain
+// formatter prints it.
 #include "labs/schema_registry/store/schema_fields.h"
 #include "labs/schema_registry/store/wire_format.h"
 #include "labs/schema_registry/tools/serdes.h"
@@ -10,15 +11,16 @@ constexpr size_t cached_schemas_max = 1000;
 
 struct SchemaFormatter {
   RegistryClient registry;
-  std::set<std::string> decoded_parts = {};      // "key", "value"
-  std::optional<std::string> id_separator = {};  // none: ids are not printed
+  std::set<std::string> decoded_parts = {};      // This may contain "key" and "value".
+  std::optional<std::string> id_separator = {};  // Without a separator, schema ids are not printed.
   bool keeps_field_names = false;
   kafka::Formatter plain = {};
   std::map<int32_t, std::shared_ptr<ParsedSchema>> schemas = {};
   std::set<int32_t> legacy_ids = {};
 
   kafka::ToolResult<> operator()(kafka::ConsumedRecord record, std::string& out) {
-    std::map<std::string, std::string> texts;  // the record points into them
+    // The record's key and value point into these strings.
+    std::map<std::string, std::string> texts;
     for (const std::string& part : decoded_parts) {
       if (kafka::FieldView& field = part == "key" ? record.key : record.value) {
         auto text = decode(part, *field);

@@ -9,11 +9,12 @@ namespace kraftlab::schemas {
 
 class RegistryClient {
  public:
-  // `urls` is a list with commas; the first one that responds is used. `login` is USER:PASSWORD, or empty.
+  // `urls` is a comma-separated list, and the first URL that responds is used. `login` is
+  // USER:PASSWORD, or empty.
   RegistryClient(std::string urls, std::string login, kafka::Settings tls)
       : urls_(std::move(urls)), login_(std::move(login)), tls_(std::move(tls)) {}
 
-  // GET, or POST if there is a body. `path` has its parts without escapes.
+  // Sends a GET, or a POST if there is a body. `path` holds the URL's segments, unescaped.
   Checked<SchemaJson> ask(const std::vector<std::string>& path, const SchemaJson& body = {},
                           std::string_view query = {}) const;
 

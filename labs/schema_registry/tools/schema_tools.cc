@@ -42,7 +42,7 @@ Checked<std::string> run_codec(const CodecMessage& request,
   return "";
 }
 
-// Until the console closes the socket, which is stdin.
+// Serves the web console's codec requests until it closes the socket, which is stdin.
 int serve_codecs() {
   std::map<std::string, std::unique_ptr<ParsedSchema>> schemas;
   while (const auto request = receive_codec_message(STDIN_FILENO)) {
@@ -55,7 +55,8 @@ int serve_codecs() {
   return 0;
 }
 
-// The plain tools warn about these names on stdout, where the JSON goes.
+// Renames deprecated options, because the plain tools would print warnings to stdout, among the
+// JSON.
 void rename_deprecated_options(kafka::Words& words, const std::string& role) {
   const std::map<std::string, std::string> names = {
       {"--property", role == "producer" ? "--reader-property" : "--formatter-property"},

@@ -8,7 +8,7 @@
 
 namespace kraftlab::schemas {
 
-// Returns the exit status.
+// Runs the named tool, and returns its exit status.
 int run_schema_tool(std::string_view tool, const std::vector<std::string>& words);
 
 }  // namespace kraftlab::schemas

@@ -17,7 +17,7 @@ Checked<bool> SerdeProperties::take_flag(const std::string& name, bool usual) {
 }
 
 RegistryClient SerdeProperties::take_registry() {
-  take("basic.auth.credentials.source");  // a login is used wherever it is given
+  take("basic.auth.credentials.source");  // Ignored: credentials are used wherever they are given.
   kafka::ClientProperties tls = properties_;
   std::erase_if(properties_,
                 [](const auto& one) { return one.first.starts_with("schema.registry.ssl."); });

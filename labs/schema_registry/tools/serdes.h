@@ -15,7 +15,7 @@ class SerdeProperties {
   std::string take(const std::string& name, const std::string& usual = {});
   Checked<bool> take_flag(const std::string& name, bool usual);
   RegistryClient take_registry();
-  // A flag of the plain tool, which stays.
+  // Reads one of the plain tool's flags without removing it.
   bool is_on(std::string_view name, bool usual) const;
 
  private:

@@ -1,4 +1,5 @@
-// The producers' side: finds the schema and its id at the start, and then encodes each line's JSON.
+// The console producers' serializer: finds the schema and its id at startup, and then encodes each
+// line's JSON.
 #include "broker/io/user_file.h"
 #include "labs/schema_registry/store/schema_fields.h"
 #include "labs/schema_registry/store/wire_format.h"
@@ -38,7 +39,7 @@ Checked<Serializer> plain_serializer(const std::string& name) {
   return found->second;
 }
 
-// `part` is "key" or "value".
+// Builds the serializers from the tool's properties. In its functions, `part` is "key" or "value".
 class SerializerFactory {
  public:
   SerializerFactory(std::string type, kafka::ClientProperties& properties)
@@ -47,7 +48,7 @@ class SerializerFactory {
         properties_(properties),
         registry_(properties_.take_registry()) {}
 
-  // Those of the key and the value. Without parse.key, the first is empty.
+  // Returns the serializers for the key and the value. Without parse.key, the key's is empty.
   Checked<std::pair<Serializer, Serializer>> make() {
     registers_ = TRY(properties_.take_flag("auto.register", true));
     registers_ = TRY(properties_.take_flag("auto.register.schemas", registers_));
@@ -83,7 +84,7 @@ class SerializerFactory {
     };
   }
 
-  // The fields of a schema, and its "id".
+  // Looks up or registers the schema, and returns its JSON fields together with its "id".
   Checked<SchemaJson> find_schema(const std::string& part, const std::string& message) {
     if (const std::string id = properties_.take(part + ".schema.id"); !id.empty()) {
       const auto number = kafka::parse_number<int32_t>(kafka::trim(id));
