@@ -60,9 +60,9 @@ ToolResult<BrokerLink*> Channel::connect(const HostPort& address, int64_t timeou
 
 ToolResult<HostPort> Channel::connect_to_any(const std::vector<HostPort>& addresses) {
   const HostPort& address = addresses[turn_++ % addresses.size()];
-  const bool has_alternative = ++failed_turns_ < std::ssize(addresses);
+  const bool has_alternative = ++failed_attempts_ < std::ssize(addresses);
   TRY(connect(address, has_alternative ? first_look_ms : INT64_MAX));
-  failed_turns_ = 0;
+  failed_attempts_ = 0;
   return address;
 }
 

@@ -49,7 +49,7 @@ class Channel {
   std::optional<BrokerLink> link_;
   std::map<std::string, int64_t> failures_;  // The number of consecutive failures for each address.
   size_t turn_ = 0;
-  int64_t failed_turns_ = 0;  // The number of consecutive failures of connect_to_any().
+  int64_t failed_attempts_ = 0;  // The number of consecutive failures of connect_to_any().
 };
 
 }  // namespace kafka

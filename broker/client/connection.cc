@@ -55,7 +55,7 @@ Result<ClientConnection> ClientConnection::open(const HostPort& address,
   }
   if (config.tls) {
     connection.tls_.emplace(*config.tls, address.host);
-    TRY(connection.shake_hands(deadline_ms));
+    TRY(connection.complete_handshake(deadline_ms));
   }
   return connection;
 }
@@ -84,7 +84,7 @@ int ClientConnection::connect(const addrinfo& target, const NetworkConfig& confi
   return error;
 }
 
-Result<> ClientConnection::shake_hands(int64_t deadline_ms) {
+Result<> ClientConnection::complete_handshake(int64_t deadline_ms) {
   for (;;) {
     const bool done = TRY(tls_->handshake());
     TRY(write_socket(tls_->take_output(), deadline_ms));

@@ -50,7 +50,7 @@ class ClientConnection {
   // Returns 0 on success, or an errno value.
   [[nodiscard]] int connect(const addrinfo& target, const NetworkConfig& config,
                             int64_t deadline_ms);
-  [[nodiscard]] Result<> shake_hands(int64_t deadline_ms);
+  [[nodiscard]] Result<> complete_handshake(int64_t deadline_ms);
   [[nodiscard]] Result<> receive_all(std::span<uint8_t> bytes, int64_t deadline_ms);
   [[nodiscard]] Result<> pass_input_to_tls(int64_t deadline_ms);
   [[nodiscard]] Result<> write_socket(std::span<const uint8_t> bytes, int64_t deadline_ms);

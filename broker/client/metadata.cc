@@ -127,7 +127,7 @@ void Metadata::step() {
   if (!std::exchange(is_requested_, false) && steady_clock_ms() < due_ms) {
     lock.unlock();
     if (steady_clock_ms() - view_.requested_ms > mul_sat(config_.retry_backoff.max_ms, 3)) {
-      fruitless_updates_ = 0;  // No update was requested for a while, so reset the backoff.
+      unchanged_updates_ = 0;  // No update was requested for a while, so reset the backoff.
     }
     worker_.wait_until(due_ms);
     return;
@@ -137,7 +137,7 @@ void Metadata::step() {
   auto view = fetch(topics);
   if (view) {
     accept(std::move(*view));
-    worker_.pause(config_.retry_backoff.after(fruitless_updates_));
+    worker_.pause(config_.retry_backoff.after(unchanged_updates_));
     return;
   }
   channel_.close();
@@ -174,8 +174,8 @@ void Metadata::accept(ClusterView view) {
     }
     lacks_something = lacks_something || is_incomplete(topic);
   }
-  fruitless_updates_ = view.topics == view_.topics ? fruitless_updates_ + 1 : 0;
-  if (fruitless_updates_ % updates_per_broker_max == updates_per_broker_max - 1 &&
+  unchanged_updates_ = view.topics == view_.topics ? unchanged_updates_ + 1 : 0;
+  if (unchanged_updates_ % updates_per_broker_max == updates_per_broker_max - 1 &&
       view.brokers.size() > 1) {
     channel_.close();
   }
@@ -192,7 +192,7 @@ void Metadata::accept(ClusterView view) {
 // broker is creating also looks missing.
 void Metadata::warn_about_missing(const ClusterView& view) {
   for (const auto& [name, topic] : view.topics) {
-    if (config_.warns && is_retriable(topic.error) && fruitless_updates_ >= 2 &&
+    if (config_.warns && is_retriable(topic.error) && unchanged_updates_ >= 2 &&
         reported_missing_.insert(name).second) {
       log_from_worker(Severity::Warn,
                       fmt::format("The metadata response from the cluster reported a recoverable "

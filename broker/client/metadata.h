@@ -101,7 +101,7 @@ class Metadata {
   Channel channel_;
   Listener listener_;
   bool creates_topics_ = false;
-  int64_t fruitless_updates_ = 0;  // The number of consecutive updates that changed no topic.
+  int64_t unchanged_updates_ = 0;  // The number of consecutive updates that changed no topic.
   std::set<std::string> reported_missing_;
 
   mutable std::mutex mutex_;

@@ -39,7 +39,7 @@ class Transfer {
   Transfer(const Curl& curl, const HttpCall& call, std::stop_token stop)
       : curl_(curl), call_(call), stop_(std::move(stop)), handle_(curl.init(), curl.cleanup) {}
 
-  Result<HttpAnswer> run() {
+  Result<HttpResponse> run() {
     // libcurl leaves out a header that has no value.
     auto lines = std::to_array<std::string>({"Accept: application/json", "Cache-Control: no-cache",
                                              "Expect:", "Authorization: " + call_.authorization,
@@ -63,7 +63,7 @@ class Transfer {
     }
     long status = 0;
     curl_.getinfo(handle_.get(), CURLINFO_RESPONSE_CODE, &status);
-    return HttpAnswer{static_cast<unsigned>(status), std::move(body_)};
+    return HttpResponse{static_cast<unsigned>(status), std::move(body_)};
   }
 
  private:
@@ -231,7 +231,7 @@ Result<> configure_tls(HttpCall& call, const Settings& settings) {
   return {};
 }
 
-Result<HttpAnswer> call_http(const HttpCall& call, const std::stop_token& stop) {
+Result<HttpResponse> call_http(const HttpCall& call, const std::stop_token& stop) {
   static const http_client::Curl curl;
   if (!curl.library.is_loaded()) {
     return invalid_config(curl.library.error());

@@ -30,7 +30,7 @@ struct HttpCall {
   int64_t read_timeout_ms = 0;  // The time limit for the whole response.
 };
 
-struct HttpAnswer {
+struct HttpResponse {
   unsigned status = 0;
   std::string body;
 };
@@ -40,6 +40,6 @@ Result<> configure_tls(HttpCall& call, const Settings& settings);
 
 // Sends the request. An error's message is a clause, and its code is NETWORK_EXCEPTION if a retry
 // may succeed. The calling thread must block or ignore SIGPIPE.
-Result<HttpAnswer> call_http(const HttpCall& call, const std::stop_token& stop);
+Result<HttpResponse> call_http(const HttpCall& call, const std::stop_token& stop);
 
 }  // namespace kafka

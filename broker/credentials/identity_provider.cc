@@ -80,14 +80,14 @@ std::string text_in(const nlohmann::json& object, const char* name) {
 
 // Returns the body of a successful response. Server errors, 408 and 429 are retriable.
 Result<std::string> body_of(const HttpCall& call, const std::stop_token& stop) {
-  HttpAnswer answer = TRY(call_http(call, stop));
+  HttpResponse answer = TRY(call_http(call, stop));
   if (answer.status == 200 || answer.status == 201) {
     return std::move(answer.body);
   }
   const auto json = nlohmann::json::parse(answer.body, nullptr, false);
   const std::string cause = text_in(json, "error") + " " + text_in(json, "error_description");
-  const bool may_pass = answer.status >= 500 || answer.status == 408 || answer.status == 429;
-  return fail(may_pass ? ErrorCode::NetworkException : ErrorCode::InvalidConfig,
+  const bool is_transient = answer.status >= 500 || answer.status == 408 || answer.status == 429;
+  return fail(is_transient ? ErrorCode::NetworkException : ErrorCode::InvalidConfig,
               std::string(trim(fmt::format("it answers with status {} {}", answer.status,
                                            shortened(cause, quoted_bytes_max)))));
 }

@@ -153,7 +153,8 @@ FiredFault ProgramFaults::at_request(uint64_t connection, uint64_t sequence,
         blocked_.insert(connection);
         return crashed_[program] = {fault, CrashMoment::Before, step};
       }
-      unanswered_[{connection, sequence}] = crashed_[program] = {fault, CrashMoment::After, step};
+      crashes_at_response_[{connection, sequence}] =
+          crashed_[program] = {fault, CrashMoment::After, step};
       handled_.merge(values_in(request));
       return {};
     }
@@ -192,7 +193,7 @@ std::vector<std::string> topics_delivered(const FaultPlan& plan, const RequestHe
 
 FiredFault ProgramFaults::at_response(uint64_t connection, uint64_t sequence,
                                       const Writer* response) {
-  if (const auto handled = unanswered_.extract({connection, sequence})) {
+  if (const auto handled = crashes_at_response_.extract({connection, sequence})) {
     return handled.mapped();
   }
   const auto fetch = fetches_.extract({connection, sequence});

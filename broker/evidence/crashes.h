@@ -102,7 +102,8 @@ class ProgramFaults {
   bool has_crashed(uint64_t connection) const { return crashed_.contains(program_of(connection)); }
 
  private:
-  using Place = std::pair<uint64_t, uint64_t>;  // A request's connection id and sequence number.
+  using RequestId =
+      std::pair<uint64_t, uint64_t>;  // A request's connection id and sequence number.
   // Pairs of a topic and a record's value.
   using Values = std::set<std::pair<std::string, std::string>>;
   struct Batch {
@@ -151,8 +152,8 @@ class ProgramFaults {
   std::map<uint64_t, int32_t> groups_;     // The process group of each connection.
   std::map<int64_t, FiredFault> crashed_;  // The crash of each program that has crashed.
   std::set<uint64_t> blocked_;             // The connections whose request a crash has dropped.
-  std::map<Place, FiredFault> unanswered_;
-  std::map<Place, RequestHeader> fetches_;
+  std::map<RequestId, FiredFault> crashes_at_response_;
+  std::map<RequestId, RequestHeader> fetches_;
 };
 
 }  // namespace kafka

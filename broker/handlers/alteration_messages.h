@@ -34,7 +34,8 @@ ConfigAlteration take_alteration(Resource& resource) {
 
 // Sends the response. `results` has one entry for each resource in the request.
 template <class Response, class Message>
-Task answer_alterations(Node& node, ReplyTo to, Message message, std::vector<Result<>> results) {
+Task respond_to_alterations(Node& node, ReplyTo to, Message message,
+                            std::vector<Result<>> results) {
   Response response;
   response.responses.reserve(results.size());
   for (size_t i = 0; i < results.size(); ++i) {
@@ -62,8 +63,8 @@ Task read_alterations(Node& node, ReplyTo to, Access access, AskedAt where, Mess
   const bool validate_only = message.validate_only;
   alter_configs(node, to, std::move(access), where, std::move(alterations), validate_only,
                 [&node, to, asked = std::move(message)](std::vector<Result<>> results) mutable {
-                  node.in_turns(to, answer_alterations<Response>(node, to, std::move(asked),
-                                                                 std::move(results)));
+                  node.in_turns(to, respond_to_alterations<Response>(node, to, std::move(asked),
+                                                                     std::move(results)));
                 });
 }
 

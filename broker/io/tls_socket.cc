@@ -144,7 +144,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
 
   // Runs one step of the handshake. Returns false if the socket was closed while the step was
   // queued.
-  bool shake_hands() {
+  bool continue_handshake() {
     is_queued_ = false;
     if (state_ != State::Handshake) {
       return false;
@@ -345,7 +345,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     if (!std::exchange(is_queued_, true)) {
       role_.handshakes->add(role_.address, [weak = weak_from_this()] {
         const auto alive = weak.lock();
-        return alive != nullptr && alive->shake_hands();
+        return alive != nullptr && alive->continue_handshake();
       });
     }
   }

@@ -144,14 +144,14 @@ void Service::dispatch(Session& session, const RequestHeader& header, Reader& in
     case Op::GetChildren:
     case Op::GetChildren2:
       if (const auto request = read<ReadRequest>(in); in.ok()) {
-        answer_read(connection, header, request);
+        respond_to_read(connection, header, request);
       }
       return;
     case Op::GetAcl:
     case Op::Sync:
     case Op::Delete:
       if (auto path = read<std::string>(in); in.ok()) {
-        answer_read(connection, header, {std::move(path)});
+        respond_to_read(connection, header, {std::move(path)});
       }
       return;
     case Op::SetWatches:
@@ -182,8 +182,8 @@ void Service::dispatch(Session& session, const RequestHeader& header, Reader& in
          {Code::Unimplemented, std::string(only_kafkas_metadata)});
 }
 
-void Service::answer_read(uint64_t connection, const RequestHeader& header,
-                          const ReadRequest& request) {
+void Service::respond_to_read(uint64_t connection, const RequestHeader& header,
+                              const ReadRequest& request) {
   const auto [xid, op] = header;
   if (!is_valid_path(request.path)) {
     reply(connection, xid, Code::BadArguments);

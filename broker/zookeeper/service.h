@@ -88,7 +88,8 @@ class Service {
 
   // These functions are defined in service.cc.
   void dispatch(Session& session, const RequestHeader& header, Reader& in);
-  void answer_read(uint64_t connection, const RequestHeader& header, const ReadRequest& request);
+  void respond_to_read(uint64_t connection, const RequestHeader& header,
+                       const ReadRequest& request);
   void restore_watches(uint64_t connection, int32_t xid, const SetWatchesRequest& request);
   bool watch(uint64_t connection, WatchKind kind, const std::string& path);
   void fire_watches();
@@ -108,7 +109,7 @@ class Service {
   Code precondition(const Write& write) const;
   bool begin(Write& write);
   void keep(const PendingConfig& pending);
-  void answer_write(const Write& write, const Result<>& outcome);
+  void respond_to_write(const Write& write, const Result<>& outcome);
 
   const MetadataImage& image_;
   const BrokerConfig& config_;

@@ -60,7 +60,7 @@ bool Service::begin(Write& write) {
   }
   Result<Plan> plan = plan_write({image_, config_, settings_, tree_}, write.path, write.data);
   if (!plan) {
-    answer_write(write, std::unexpected(plan.error()));
+    respond_to_write(write, std::unexpected(plan.error()));
     return false;
   }
   for (const std::string& name : plan->dropped) {
@@ -77,7 +77,7 @@ bool Service::begin(Write& write) {
   if (const auto* pending = std::get_if<PendingConfig>(&plan->action)) {
     keep(*pending);
   }
-  answer_write(write, {});
+  respond_to_write(write, {});
   return false;
 }
 
@@ -108,14 +108,14 @@ void Service::on_done(const Result<>& outcome, TimeMs now_ms) {
     view_.show_settings(settings_);
     fire_watches();
   }
-  answer_write(write, outcome);
+  respond_to_write(write, outcome);
   output_.actions.push_back({Action::Kind::Release, write.connection});
   run_writes();
 }
 
 // Sends a write's response. The znode may not exist, because some, such as a request to delete a
 // topic, are only commands.
-void Service::answer_write(const Write& write, const Result<>& outcome) {
+void Service::respond_to_write(const Write& write, const Result<>& outcome) {
   const auto [xid, op] = write.header;
   const Znode* znode = tree_.find(write.path);
   const Stat stat = znode == nullptr ? Stat{} : znode->stat;

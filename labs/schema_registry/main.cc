@@ -113,7 +113,7 @@ Checked<> load(Replica& replica, const RegistryConfig& config) {
     if (read) {
       return {};
     }
-    if (!is_passing(read.error()) || !patience.wait()) {
+    if (!is_transient(read.error()) || !patience.wait()) {
       return invalid("the topic {} cannot be used: {}", config.log.topic, read.error().message);
     }
     if (tries == 10) {

@@ -61,7 +61,7 @@ class ConsumerMembership final : public Membership {
   }
 
   void report_soon() {
-    has_news_ = true;
+    sends_all_fields_ = true;
     next_heartbeat_ms_ = 0;
   }
 
@@ -82,7 +82,8 @@ class ConsumerMembership final : public Membership {
   ToolResult<> heartbeat() {
     ConsumerGroupHeartbeatRequest request{config_.group_id, member_id_, epoch_,
                                           config_.instance_id};
-    if (std::exchange(has_news_, true)) {  // has_news_ stays set if the response is lost.
+    if (std::exchange(sends_all_fields_,
+                      true)) {  // sends_all_fields_ stays set if the response is lost.
       request.rack_id = config_.rack;
       request.rebalance_timeout_ms = config_.poll_interval_max_ms;
       request.subscribed_topic_names.emplace(topics_.begin(), topics_.end());
@@ -108,7 +109,7 @@ class ConsumerMembership final : public Membership {
     is_announced_ = is_announced_ && epoch_ != 0;
     member_id_ = response.member_id.value_or(member_id_);
     epoch_ = response.member_epoch;
-    has_news_ = false;
+    sends_all_fields_ = false;
     next_heartbeat_ms_ = steady_clock_ms() + response.heartbeat_interval_ms;
     return {};
   }
@@ -149,7 +150,7 @@ class ConsumerMembership final : public Membership {
   std::string member_id_ = new_random_id();
   int32_t epoch_ = 0;
   int64_t next_heartbeat_ms_ = 0;
-  bool has_news_ = true;  // Whether the next heartbeat must carry all fields.
+  bool sends_all_fields_ = true;  // Whether the next heartbeat must carry all fields.
   // Whether the tool has been told of an assignment since the member joined.
   bool is_announced_ = false;
   int64_t seen_view_ms_ = 0;

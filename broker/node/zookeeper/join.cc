@@ -27,7 +27,7 @@ constexpr std::string_view joined_marker = ".kraftlab_zookeeper";
 // Scripts start both servers at once, so even a broker for which ZooKeeper is optional waits this
 // long.
 constexpr int32_t optional_wait_ms = 3000;
-constexpr int32_t zookeeper_answer_ms = 5000;
+constexpr int32_t zookeeper_timeout_ms = 5000;
 constexpr auto zookeeper_retry_backoff = std::chrono::milliseconds(50);
 
 std::vector<std::string> directories_of(const BrokerConfig& config) {
@@ -183,7 +183,7 @@ class Joining {
     const int64_t deadline_ms = host_->now_ms() + wait_ms;
     for (bool is_first = true;; is_first = false) {
       auto client = zookeeper::Client::connect({address_.servers, ""},
-                                               std::min(wait_ms, zookeeper_answer_ms));
+                                               std::min(wait_ms, zookeeper_timeout_ms));
       if (client || host_->now_ms() >= deadline_ms) {
         return client;
       }

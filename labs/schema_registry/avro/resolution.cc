@@ -32,7 +32,7 @@ class Resolution {
 
  private:
   bool refuse(std::string_view kind, const std::string& why) {
-    if (is_telling_ && found_.size() < obstacles_max) {
+    if (reports_errors_ && found_.size() < obstacles_max) {
       found_.push_back(fmt::format("{}: {}", kind, why));
     }
     return false;
@@ -105,15 +105,15 @@ class Resolution {
   // writer's kind and name reports why it cannot.
   bool some_branch_reads(const Type& reader, const Type& writer, const std::string& place,
                          int depth) {
-    const bool was_telling = is_telling_;
+    const bool reported_errors = reports_errors_;
     const size_t found_before = found_.size();
     const bool is_read =
         std::ranges::any_of(branches_named(reader, writer.name.simple), [&](const Type* branch) {
-          is_telling_ = was_telling && branch->kind == writer.kind &&
-                        branch->name.simple == writer.name.simple;
+          reports_errors_ = reported_errors && branch->kind == writer.kind &&
+                            branch->name.simple == writer.name.simple;
           return reads(*branch, writer, place, depth);
         });
-    is_telling_ = was_telling;
+    reports_errors_ = reported_errors;
     if (is_read) {
       found_.resize(found_before);
     }
@@ -191,7 +191,7 @@ class Resolution {
   std::vector<std::string> found_;
   // An error that ends the comparison, even if another union branch would match.
   std::string fatal_;
-  bool is_telling_ = true;
+  bool reports_errors_ = true;
   int64_t steps_ = 0;
 };
 

@@ -11,7 +11,7 @@ using kafka::ErrorCode;
 
 // How long a request waits while another request uses the log.
 constexpr std::chrono::milliseconds turn_wait_max{500};
-constexpr std::chrono::seconds trouble_remembered{3};
+constexpr std::chrono::seconds unreachable_period{3};
 
 bool needs_no_broker(const Outcome<Decision>& decision) {
   return decision ? decision->records.empty()
@@ -22,15 +22,15 @@ bool needs_no_broker(const Outcome<Decision>& decision) {
 }  // namespace
 
 // A sequence error is retriable here, because it means that another registry wrote first.
-bool is_passing(const kafka::ToolError& error) {
+bool is_transient(const kafka::ToolError& error) {
   return kafka::is_retriable(error) || error.code == ErrorCode::OutOfOrderSequenceNumber ||
          error.code == ErrorCode::DuplicateSequenceNumber;
 }
 
-Replica::Replica(SchemaLog::Plan plan, const Level& usual_level, Warn warn)
+Replica::Replica(SchemaLog::Plan plan, const Level& default_level, Warn warn)
     : topic_(plan.topic),
       warn_(std::move(warn)),
-      store_(usual_level),
+      store_(default_level),
       log_(std::move(plan),
            {.start_over =
                 [this] {
@@ -78,7 +78,7 @@ Outcome<Decision> Replica::decided(const Decide& decide) const {
 }
 
 Outcome<Decision> Replica::run(const Decide& decide, int64_t timeout_ms) {
-  if (Clock::now() < troubled_until_.load()) {
+  if (Clock::now() < unreachable_until_.load()) {
     if (auto known = decided(decide); needs_no_broker(known)) {
       return known;
     }
@@ -98,7 +98,7 @@ Outcome<Decision> Replica::run(const Decide& decide, int64_t timeout_ms) {
       return std::move(*sent);
     }
     if (has_turn) {
-      troubled_until_ = read ? Clock::time_point() : Clock::now() + trouble_remembered;
+      unreachable_until_ = read ? Clock::time_point() : Clock::now() + unreachable_period;
     }
     auto decision = decided(decide);
     if (read ? !decision || decision->records.empty() : !sent && needs_no_broker(decision)) {
@@ -111,7 +111,7 @@ Outcome<Decision> Replica::run(const Decide& decide, int64_t timeout_ms) {
       sent = std::move(*decision);
     }
     done = read ? log_.append(std::move(sent->records)) : read;
-  } while (done || (is_passing(done.error()) && patience.wait()));
+  } while (done || (is_transient(done.error()) && patience.wait()));
   return given_up(
       done ? kafka::ToolError{"", "other registries kept writing to it", ErrorCode::RequestTimedOut}
            : done.error(),
@@ -125,10 +125,10 @@ Outcome<Decision> Replica::given_up(const kafka::ToolError& error, bool has_sent
   }
   warn_(fmt::format("a request failed, because of the topic {}: {}", topic_, error.message));
   return failure(
-      is_passing(error) ? Code::TimedOut : Code::StoreFailed, "The topic {} cannot be {}: {}{}",
+      is_transient(error) ? Code::TimedOut : Code::StoreFailed, "The topic {} cannot be {}: {}{}",
       topic_, has_sent ? "written" : "read", error.message,
-      has_sent && is_passing(error) ? " The change may still be stored: send the request again"
-                                    : "");
+      has_sent && is_transient(error) ? " The change may still be stored: send the request again"
+                                      : "");
 }
 
 }  // namespace kraftlab::schemas

@@ -18,7 +18,7 @@ class Replica {
  public:
   using Warn = std::function<void(const std::string& text)>;
 
-  Replica(SchemaLog::Plan plan, const Level& usual_level, Warn warn);
+  Replica(SchemaLog::Plan plan, const Level& default_level, Warn warn);
 
   // Reads the topic to its end, without retries.
   kafka::ToolResult<> catch_up();
@@ -46,10 +46,10 @@ class Replica {
   std::optional<Store> reloading_;  // Replaces store_ once it has read the whole topic.
   std::timed_mutex log_mutex_;      // Held from a decision until its records are read back.
   SchemaLog log_;
-  std::atomic<Clock::time_point> troubled_until_ = Clock::time_point();
+  std::atomic<Clock::time_point> unreachable_until_ = Clock::time_point();
 };
 
 // Whether an operation that failed with this error may succeed later.
-bool is_passing(const kafka::ToolError& error);
+bool is_transient(const kafka::ToolError& error);
 
 }  // namespace kraftlab::schemas

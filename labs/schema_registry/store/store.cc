@@ -42,7 +42,7 @@ const Level* level_named(std::string_view name) {
 }
 
 Store Store::emptied() const {
-  Store empty(*usual_level_);
+  Store empty(*default_level_);
   empty.highest_id_ = highest_id_;
   return empty;
 }
@@ -90,7 +90,7 @@ const Level& Store::level_of(std::string_view subject) const {
       return *one->level;
     }
   }
-  return *usual_level_;
+  return *default_level_;
 }
 
 bool Store::normalizes(std::string_view subject) const {

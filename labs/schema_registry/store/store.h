@@ -102,8 +102,8 @@ using LogRecords = std::vector<LogRecord>;
 
 class Store {
  public:
-  explicit Store(const Level& usual_level = *level_named("BACKWARD"))
-      : usual_level_(&usual_level) {}
+  explicit Store(const Level& default_level = *level_named("BACKWARD"))
+      : default_level_(&default_level) {}
 
   // Applies one record of the topic. An error says why the record was skipped.
   Checked<> apply(const LogRecord& record);
@@ -150,7 +150,7 @@ class Store {
   void erase(const VersionKey& key);
   LogRecords tombstones(const std::string& key) const;
 
-  const Level* usual_level_;
+  const Level* default_level_;
   std::map<std::string, Subject, std::less<>> subjects_;
   std::unordered_map<int32_t, StoredSchema> schemas_;
   std::unordered_multimap<size_t, int32_t> ids_by_hash_;

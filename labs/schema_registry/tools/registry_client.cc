@@ -17,8 +17,9 @@ namespace {
 constexpr int64_t response_wait_ms_max = 30'000;
 constexpr size_t response_bytes_max = 32 << 20;
 
-kafka::Result<kafka::HttpAnswer> send_request(boost::urls::url url, const std::string& login,
-                                              const std::string& body, const kafka::Settings& tls) {
+kafka::Result<kafka::HttpResponse> send_request(boost::urls::url url, const std::string& login,
+                                                const std::string& body,
+                                                const kafka::Settings& tls) {
   kafka::HttpCall call{
       .url = std::string(url.remove_userinfo().buffer()),
       .authorization = login.empty() ? "" : "Basic " + kafka::to_base64(kafka::bytes_of(login)),
@@ -32,7 +33,7 @@ kafka::Result<kafka::HttpAnswer> send_request(boost::urls::url url, const std::s
   return kafka::call_http(call, {});
 }
 
-Checked<SchemaJson> json_in(const kafka::HttpAnswer& response) {
+Checked<SchemaJson> json_in(const kafka::HttpResponse& response) {
   const SchemaJson json = read_schema_json(response.body).value_or(SchemaJson());
   if (response.status == 200 && json.is_object()) {
     return json;
