@@ -257,7 +257,7 @@ Result<> Log::roll_at(int64_t offset, int64_t now_ms) {
   }
   auto segment = std::make_unique<Segment>(files_, directory_, offset, 0, now_ms);
   TRY(segment->create());
-  directory_unsynced_ = true;
+  directory_unsynced_.set();
   segments_.push_back(std::move(segment));
   if (makes_way) {
     if (auto dropped = drop_segments(segments_.size() - 2, segments_.size() - 1, -1); !dropped) {

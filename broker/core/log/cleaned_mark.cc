@@ -24,7 +24,8 @@ Result<> Log::move_cleaned_mark(int64_t offset) {
     TRY(files_.rename(path_at(cleaned_mark_), path_at(offset)));
   }
   cleaned_mark_ = offset;
-  changed_ = directory_unsynced_ = true;
+  changed_ = true;
+  directory_unsynced_.set();
   return {};
 }
 
@@ -45,8 +46,8 @@ bool Log::was_cleaned_below(int64_t offset) const {
 // epochs, and then only the checkpoint knows where the epochs began.
 Result<> Log::secure_epochs() {
   TRY(epochs());
-  const bool is_unsynced = epochs_unsynced_ || syncing_.epochs;
-  return is_unsynced || epochs_unwritten_ ? write_epochs(Durable::AtOnce) : Result<>{};
+  return epochs_unsynced_.is_set() || epochs_unwritten_ ? write_epochs(Durable::AtOnce)
+                                                        : Result<>{};
 }
 
 }  // namespace kafka

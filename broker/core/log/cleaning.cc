@@ -246,7 +246,8 @@ Result<> Cleaning::put_in_place(int64_t now_ms) {
   log_.segments_.insert(log_.segments_.begin() + static_cast<ptrdiff_t>(group_),
                         std::move(cleaned_));
   log_.positions_.reset();
-  log_.changed_ = log_.directory_unsynced_ = true;
+  log_.changed_ = true;
+  log_.directory_unsynced_.set();
   return {};
 }
 

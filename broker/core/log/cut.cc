@@ -111,7 +111,7 @@ void Log::forget_cut_state() {
   refetch_from_ = INT64_MAX;
   gaps_.clear();
   changed_ = true;
-  directory_unsynced_ = true;
+  directory_unsynced_.set();
   positions_.reset();
   producers_.reset();
   leader_epoch_ = no_epoch;
@@ -155,8 +155,13 @@ Result<> Log::write_epochs(Durable when) {
   const bool syncs = when == Durable::AtOnce || cleaned_mark_ > 0;  // see secure_epochs()
   auto written = write_file_atomically(
       files_, directory_ + "/" + std::string(epoch_checkpoint_name), epochs_->format(), syncs);
-  epochs_unsynced_ = !syncs || !written;
-  directory_unsynced_ = changed_ = true;
+  if (syncs && written) {
+    epochs_unsynced_.clear_new_change();
+  } else {
+    epochs_unsynced_.set();
+  }
+  directory_unsynced_.set();
+  changed_ = true;
   epochs_unwritten_ = !written;
   return written;
 }

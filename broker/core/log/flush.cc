@@ -44,20 +44,17 @@ Result<FlushJob> Log::prepare_flush(bool with_active_indexes) {
     TRY(segments_[i]->prepare_syncs(!active || with_active_indexes, job.syncs));
   }
   TRY(write_missing_epochs());
-  syncing_.epochs |= std::exchange(epochs_unsynced_, false);
-  syncing_.directory |= std::exchange(directory_unsynced_, false);
-  syncing_.parent |= std::exchange(parent_unsynced_, false);
-  if (syncing_.epochs) {
+  if (epochs_unsynced_.begin_flush()) {
     auto file =
         files_.open(directory_ + "/" + std::string(epoch_checkpoint_name), OpenMode::Existing);
     auto sync = TRY(file ? (*file)->prepare_sync()
                          : Result<std::unique_ptr<PendingSync>>(std::unexpected(file.error())));
     job.syncs.push_back(std::move(sync));
   }
-  if (syncing_.directory) {
+  if (directory_unsynced_.begin_flush()) {
     TRY(sync_names(directory_, job));
   }
-  if (syncing_.parent) {
+  if (parent_unsynced_.begin_flush()) {
     TRY(sync_names(directory_.substr(0, directory_.rfind('/')), job));
   }
   return job;
@@ -76,7 +73,9 @@ Result<> Log::finish_flush(const FlushJob& job, const Result<>& outcome) {
   }
   last_flush_ms_ = std::max(last_flush_ms_, job.begun_ms);
   if (job.number == flushes_) {
-    syncing_ = {};
+    epochs_unsynced_.finish_flush();
+    directory_unsynced_.finish_flush();
+    parent_unsynced_.finish_flush();
   }
   if (job.truncations == truncations_) {
     recovery_point_ = std::max(recovery_point_, job.end_offset);

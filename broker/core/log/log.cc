@@ -57,9 +57,10 @@ Result<> Log::create(const LogOptions& options) {
   // Given when the directory of a partition that was there is gone.
   used_offsets_end_ =
       options.reuses_lost_offsets ? 0 : std::max(options.recovery_point, options.high_watermark);
-  directory_unsynced_ = parent_unsynced_ = true;
+  directory_unsynced_.set();
+  parent_unsynced_.set();
   TRY(segments_.back()->create());
-  epochs_unsynced_ = true;
+  epochs_unsynced_.set();
   return write_file(files_, directory_ + "/" + std::string(epoch_checkpoint_name),
                     epochs_->format());
 }

@@ -51,6 +51,7 @@
 #include "broker/config/log_config.h"
 #include "broker/core/log/producer_state.h"  // ProducerInfo
 #include "broker/core/log/removed_segments.h"
+#include "broker/core/log/unsynced_flag.h"
 #include "protocol/result.h"
 #include "protocol/uuid.h"
 #include "protocol/wire.h"
@@ -433,15 +434,9 @@ class Log {
   bool moving_ = false;
   bool uncleanable_ = false;
   bool changed_ = false;  // since open: close has something to write
-  bool directory_unsynced_ = false;
-  bool parent_unsynced_ = false;
-  bool epochs_unsynced_ = false;
-  // What unfinished flushes have taken on. Such a flush may never run, so the next one repeats it.
-  struct {
-    bool directory = false;
-    bool parent = false;
-    bool epochs = false;
-  } syncing_;
+  UnsyncedFlag directory_unsynced_;
+  UnsyncedFlag parent_unsynced_;
+  UnsyncedFlag epochs_unsynced_;
   uint32_t flushes_ = 0;
   bool epochs_unwritten_ = false;  // the checkpoint is not what epochs_ holds: a write failed
   int64_t checked_end_ = 0;        // the log end at the last check_tail()

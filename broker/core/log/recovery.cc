@@ -37,7 +37,7 @@ Result<> Log::load(const LogOptions& options) {
     segments_.push_back(
         std::make_unique<Segment>(files_, directory_, options.log_start_offset, 0, options.now_ms));
     TRY(segments_.back()->create());
-    directory_unsynced_ = true;
+    directory_unsynced_.set();
   }
   const auto trusted = TRY(options.clean_shutdown ? trust(options) : Result<bool>(false));
   int64_t changed_from = options.changed_from;
@@ -114,7 +114,8 @@ Result<> Log::find_files(const LogOptions& options) {
         files_, directory_, base_offset, status.has_value() ? status->size : 0, options.now_ms));
   }
   for (const int64_t base_offset : found.swapped) {
-    changed_ = directory_unsynced_ = true;
+    changed_ = true;
+    directory_unsynced_.set();
     TRY(drop_what_was_cleaned_into(base_offset));
   }
   return {};

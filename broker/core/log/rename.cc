@@ -18,7 +18,7 @@ Result<> Log::rename_directory(const std::string& name) {
   }
   TRY(files_.rename(directory_, to));
   directory_ = to;
-  parent_unsynced_ = true;
+  parent_unsynced_.set();
   return {};
 }
 

@@ -74,7 +74,8 @@ Result<RemovedSegments> Log::apply_retention(TimeMs now_ms, int64_t high_waterma
   }
   // The log start moves first: a crash in between leaves files, not a log that starts with a hole.
   TRY(delete_records_before(segments_[expired]->base_offset(), high_watermark));
-  changed_ = directory_unsynced_ = true;
+  changed_ = true;
+  directory_unsynced_.set();
   TRY(drop_segments(0, expired, add_sat(now_ms, config_->file_delete_delay_ms)));
   return removed;
 }

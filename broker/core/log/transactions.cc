@@ -31,7 +31,9 @@ void Log::on_high_watermark(int64_t high_watermark) {
 Result<> Log::note_aborted(const AbortedTransaction& aborted) {
   TransactionIndex& index = segments_[segment_of(aborted.last_offset)]->aborted_transactions();
   const auto added = index.add(aborted);
-  directory_unsynced_ = directory_unsynced_ || index.count() == 1;
+  if (index.count() == 1) {
+    directory_unsynced_.set();
+  }
   return added;
 }
 
