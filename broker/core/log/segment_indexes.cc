@@ -205,7 +205,7 @@ Result<> Segment::prepare_syncs(bool with_indexes,
   auto log_sync = TRY(opened->prepare_sync());
   syncs.push_back(std::move(log_sync));
   // Nothing shows later that an entry is missing, so it has to be as durable as the marker.
-  auto aborted_sync = TRY(loaded().aborted.prepare_needed_sync());
+  auto aborted_sync = TRY(loaded().aborted.prepare_sync());
   if (aborted_sync) {
     syncs.push_back(std::move(aborted_sync));
   }

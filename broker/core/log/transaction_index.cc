@@ -31,9 +31,9 @@ Result<bool> TransactionIndex::collect(int64_t first, int64_t end,
   return false;
 }
 
-Result<std::unique_ptr<PendingSync>> TransactionIndex::prepare_needed_sync() {
+Result<std::unique_ptr<PendingSync>> TransactionIndex::prepare_sync() {
   TRY(load_once());
-  return prepare_sync();
+  return IndexFile::prepare_sync();
 }
 
 Result<> TransactionIndex::move_from(int64_t offset, TransactionIndex& next) {

@@ -63,7 +63,7 @@ class TransactionIndex : public IndexFile<AbortedTransaction> {
   Result<bool> collect(int64_t first, int64_t end, std::vector<AbortedTransaction>& found);
 
   // An fsync; nullptr if there is no file.
-  Result<std::unique_ptr<PendingSync>> prepare_needed_sync();
+  Result<std::unique_ptr<PendingSync>> prepare_sync();
 
   // Removes the transactions whose markers are at or above `offset`.
   Result<> truncate_to_offset(int64_t offset);

@@ -82,15 +82,13 @@ Result<> Log::rebuild_transaction_indexes(int64_t from, bool markers_follow) {
 
 // Of the segments that have offsets in [from, end).
 Result<> Log::sync_transaction_indexes(int64_t from, int64_t end) {
-  FlushJob job;
   for (size_t i = segment_of(from); i <= segment_of(end - 1); ++i) {
-    auto sync = TRY(segments_[i]->aborted_transactions().prepare_needed_sync());
+    auto sync = TRY(segments_[i]->aborted_transactions().prepare_sync());
     if (sync) {
-      job.syncs.push_back(std::move(sync));
+      TRY(sync->run());
     }
   }
-  TRY(sync_names(directory_, job));
-  return job.run();
+  return files_.sync_directory(directory_);
 }
 
 // ---- Verification ----
