@@ -39,15 +39,6 @@ class FiredFault {
   const std::string& text() const { return text_; }
   bool operator==(std::string_view other) const { return text_ == other; }
 
-  // For rules that were written when a fault was a string. A build with -Werror refuses them.
-  [[deprecated]] operator const std::string&() const { return text_; }
-  [[deprecated]] operator std::string_view() const { return text_; }
-  [[deprecated]] bool starts_with(auto part) const { return text_.starts_with(part); }
-  [[deprecated]] bool ends_with(auto part) const { return text_.ends_with(part); }
-  [[deprecated]] bool contains(auto part) const { return text_.contains(part); }
-  [[deprecated]] size_t find(auto... part) const { return text_.find(part...); }
-  [[deprecated]] std::string substr(auto... range) const { return text_.substr(range...); }
-
  private:
   std::string text_;
   // A pointer keeps FiredFault small, because every exchange has one.
