@@ -84,7 +84,7 @@ def test_the_blue_buttons_lead_to_the_task(page):
     page.get_by_role("button", name="Kill the leader").click()
     expect(state).to_contain_text("Stop the customers to count", **SLOW)
     picture(page, "leader-ending")
-    button(page, "Restore all nodes").click()
+    button(page, "Restore").click()
     button(page, "Stop the customers").click()
     expect(state).to_contain_text("Solved", **SLOW)
     expect(page.locator(".plain.strong")).to_have_count(1)

@@ -35,25 +35,6 @@ function stepView(guide, step, ...more) {
   ];
 }
 
-/**
- * A step that a task offers. Its button is not blue, because it does not lead on.
- * @type {(guide: Guide, step: Step) => unknown}
- */
-export const quietStepView = (guide, step) => [
-  h(
-    'p',
-    { key: 'quiet step', class: 'next-step' },
-    step.act &&
-      h(
-        'button',
-        { class: 'plain', 'aria-disabled': `${Boolean(guide.taken)}`, onclick: () => guide.taken || guide.take(step) },
-        step.button,
-      ),
-    h('span', null, withCode(step.words)),
-  ),
-  step.command && copyable(step.command),
-];
-
 /** @type {(guide: Guide, revealed: boolean) => unknown} */
 function questionView(guide, revealed) {
   const { question: text, choices } = guide.round;

@@ -8,9 +8,8 @@ import { t } from '../labels.mjs';
 import { Changes, nodesOf } from '../model/cluster.mjs';
 import { h } from '../view.mjs';
 import { Guide } from './guide.mjs';
-import { guideView, quietStepView } from './guide_view.mjs';
+import { guideView } from './guide_view.mjs';
 import { isOwn, script } from './leader_rounds.mjs';
-import { differenceFrom, orderStep } from './requirements.mjs';
 
 const every_ms = 500;
 const matches_max = 50; // other topics' names may contain that of the customers' topic
@@ -93,11 +92,9 @@ export class LeaderPlace {
   taskControls() {
     const { state, present } = this;
     const tally = isOwn(present.tally) ? present.tally : null;
-    const difference = differenceFrom(state, {});
     return [
       this.customers.view(present.brokers, state.canControl && this.orders, { tally, isQuiet: true }),
       tally && this.replicas(present),
-      difference && quietStepView(this.guide, orderStep(state, { name: 'restore' }, difference)),
     ];
   }
 
