@@ -94,7 +94,7 @@ class ClusterPlace {
         h('a', { href: '/cluster?experiment' }, `${t('Experiment: what is lost when the leader dies?')} →`)),
       nodesView(state, nodes, { quorum, timeline: this.timeline, orders: canOrder && this.orders,
                                   flows: [...this.customers.flows, ...others] }),
-      h('div', { class: 'activity' }, this.customers.view(brokers, canOrder && this.orders), this.news?.view(this.timeline?.steps)),
+      !app.console.drill && h('div', { class: 'activity' }, this.customers.view(brokers, canOrder && this.orders), this.news?.view(this.timeline?.steps)),
       h('div', { class: 'partitions-head' }, h('h2', null, t('Partitions')), h('span', { class: 'soft' },
         withCode(t('Each has its own leader. A follower that is behind stays in the in-sync replicas (ISR) for about `replica.lag.time.max.ms`, or until the controller fences its broker.')))),
       h('div', { class: 'tools' }, this.choices(), canOrder && [this.orders.ofLinks(cluster.links), this.orders.status()]),
