@@ -124,6 +124,9 @@ def test_health_checks_are_hidden_requests_of_a_client(name: str, tmp_path: Path
         history = await_rows(console, "adminclient-1", "Metadata", len(stack.recording) - controllers)
     checks = rows_of(history, "adminclient-1")
     assert checks
+    assert [
+        row for row in history["rows"] if row.get("error") == "FENCED_LEADER_EPOCH" and not row.get("is_routine")
+    ] == []
     assert [row for row in checks if not (row.get("is_routine") and row["who"].startswith("c:"))] == []
     assert [row for row in history["rows"] if row.get("who", "").startswith("c:") and row not in checks] == []
 

@@ -65,6 +65,12 @@ bool is_quorum_check(const Model& model, const Call& call) {
          (error == kafka::ErrorCode::None || error == kafka::ErrorCode::NotLeaderOrFollower);
 }
 
+// A broker's first fetch of the metadata log has epoch 0, and learns the real one from the error.
+bool is_first_metadata_fetch(const Model& model, const Exchange& exchange, const Call& call) {
+  return model.run.lab.empty() && exchange.listener == "CONTROLLER" && call.is_by_node() &&
+         call.fault.empty() && kafka::ErrorCode{call.error} == kafka::ErrorCode::FencedLeaderEpoch;
+}
+
 // One mark stands for all that the grader did before the first program began.
 Mark preparation_mark(const Model& model) {
   Mark mark{.text = "Prepared by the lab"};
@@ -191,8 +197,9 @@ void StoryBuilder::tell(const Model& piece, std::span<const uint64_t> frames,
       call.last_us = call.time_us;
       call.is_routine = (call.is_routine || is_graders_routine(piece, call, piece.requests[i])) &&
                         call.error == 0 && call.fault.empty() && call.rules.empty();
-      call.is_routine =
-          call.is_routine || is_quorum_check(piece, call) || is_told_by_quorum(exchange, call);
+      call.is_routine = call.is_routine || is_quorum_check(piece, call) ||
+                        is_first_metadata_fetch(piece, exchange, call) ||
+                        is_told_by_quorum(exchange, call);
       if (call.api == kafka::ApiKey::Produce && !call.is_routine &&
           call.end_us - call.time_us > late_answer_us) {
         moments.emplace_back(split_late_answer(call));
