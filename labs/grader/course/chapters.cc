@@ -11,7 +11,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Takes the chapter's labs out of `unplaced`.
+// Builds the chapter of this TOML row, and moves its labs out of `unplaced`.
 Chapter take_chapter(toml::node_view<const toml::node> row, std::vector<LabFiles>& unplaced) {
   Chapter chapter{.title = row["title"].value_or(std::string{})};
   for (size_t i = 0; const auto entry = row["labs"][i]; ++i) {

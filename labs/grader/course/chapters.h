@@ -12,20 +12,21 @@ namespace kraftlab {
 
 struct ChapterLab {
   LabFiles files;
-  int minutes = 0;  // an estimate; 0: none
+  int minutes = 0;  // The estimated time for the lab, or 0 without an estimate.
 };
 
 struct Chapter {
-  std::string title;  // a message of the grader's catalog
+  std::string title;  // The English title, which is a message id in the grader's translations.
   std::vector<ChapterLab> labs;
 };
 
-// Every lab of the folder, once. A class may have fewer labs than chapters.toml names, or more: an
-// empty chapter is left out, and the labs that no chapter names make a last one.
+// Returns chapters that contain each lab of the folder once. A class may have fewer labs than
+// chapters.toml names, or more: an empty chapter is left out, and the labs that no chapter names
+// form a last chapter.
 Result<std::vector<Chapter>> load_chapters(const std::filesystem::path& labs_folder);
 
-// The first lab behind lab `after` that is not passed, else the first such before it. Without
-// `after`, the first of the course. Null: there is none.
+// Returns the first lab after lab `after` that is not passed, or else the first such lab before it.
+// An empty `after` searches the whole course. Returns null if there is no such lab.
 const LabFiles* next_lab(const std::vector<Chapter>& chapters, const Progress& progress,
                          const std::string& after = "");
 

@@ -11,14 +11,15 @@
 
 namespace kraftlab {
 
-// Of each set of alternatives: the one for the client, else for its language, else the first.
+// Returns the text with one part of each set of alternatives: the part for the client, or else the
+// part for its language, or else the first.
 std::string text_for(Client client, const std::string& text);
 
 // False if the text has alternatives, but none for the client or its language.
 bool has_part_for(Client client, const std::string& text);
 
-// A hint of a lab with stages has a part for each, which begins with <!-- stage 4 -->. Any other text
-// stays whole.
+// Returns the part of a hint that begins with a marker such as <!-- stage 4 -->. A text without a
+// marker for this stage is returned whole.
 std::string text_for_stage(int stage, const std::string& text);
 
 }  // namespace kraftlab

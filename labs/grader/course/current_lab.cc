@@ -18,7 +18,7 @@ fs::path current_lab_file(const Places& places) {
 }
 
 bool shell_is_in(const fs::path& folder) {
-  std::error_code error;  // the shell's folder may have been removed
+  std::error_code error;  // The shell's working directory may have been removed.
   for (fs::path here = fs::current_path(error); here.has_relative_path();
        here = here.parent_path()) {
     if (fs::equivalent(here, folder, error)) {
@@ -28,11 +28,12 @@ bool shell_is_in(const fs::path& folder) {
   return false;
 }
 
-// A time in the future, as from another machine's clock, would hold its lab for ever.
+// Returns when a source file in the folder was last saved. Times in the future, as from another
+// machine's clock, are ignored, because they would keep that lab current forever.
 fs::file_time_type last_saved_in(const fs::path& folder) {
   const auto now = fs::file_time_type::clock::now();
   auto latest = fs::file_time_type::min();
-  std::error_code error;  // a file that has just gone gets the least time
+  std::error_code error;  // A file that was just deleted gets the minimum time.
   for (const std::string& name : source_files_in(folder)) {
     if (const auto time = fs::last_write_time(folder / name, error); time <= now) {
       latest = std::max(latest, time);
@@ -44,11 +45,12 @@ fs::file_time_type last_saved_in(const fs::path& folder) {
 }  // namespace
 
 std::optional<LabFiles> current_lab(const Places& places, const std::vector<LabFiles>& catalog) {
-  std::error_code error;  // no lab was named yet
+  std::error_code error;  // The file is missing until a command has named a lab.
   const auto named_at = fs::last_write_time(current_lab_file(places), error);
   const std::string named(kafka::trim(read_file(current_lab_file(places))));
   std::optional<LabFiles> current;
-  std::pair<fs::file_time_type, bool> latest;  // at the same time, the named lab wins
+  // The current lab's last use, and whether it is the named lab, which wins a tie.
+  std::pair<fs::file_time_type, bool> latest;
   for (const LabFiles& lab : catalog) {
     const fs::path folder = places.work() / lab.work_name();
     if (!fs::is_directory(folder, error)) {
@@ -69,7 +71,7 @@ std::optional<LabFiles> current_lab(const Places& places, const std::vector<LabF
 }
 
 Result<> note_current_lab(const Places& places, const LabFiles& lab) {
-  std::error_code ignored;  // the write below tells
+  std::error_code ignored;  // If the folder cannot be created, replace_file() reports it.
   fs::create_directories(places.state, ignored);
   return replace_file(current_lab_file(places), lab.id + "\n");
 }

@@ -10,8 +10,8 @@
 
 namespace kraftlab {
 
-// The lab whose folder the shell is in; else, of the begun labs, the one that was last named in a
-// command or had a file saved. None: no lab is begun.
+// Returns the lab whose folder the shell is in. Otherwise returns the begun lab that was most
+// recently named in a command or had a file saved, or nullopt if no lab is begun.
 std::optional<LabFiles> current_lab(const Places& places, const std::vector<LabFiles>& catalog);
 
 Result<> note_current_lab(const Places& places, const LabFiles& lab);

@@ -15,7 +15,8 @@ std::string why_no_jdk(const std::filesystem::path& labs) {
   }
   const auto& [exit_code, text] = *ended;
   const std::string_view said = kafka::trim(text);
-  return exit_code == 0 ? "" : std::string(said.substr(said.find(' ') + 1));  // without "lab-java:"
+  // The message is returned without its prefix "lab-java:".
+  return exit_code == 0 ? "" : std::string(said.substr(said.find(' ') + 1));
 }
 
 }  // namespace kraftlab

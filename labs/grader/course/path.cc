@@ -42,7 +42,8 @@ Path path_in(const toml::table& file, std::vector<PathStep> available) {
   return path;
 }
 
-// All steps if `after` is empty, and none if it is not on the path.
+// Returns the steps that follow step `after`: all steps if `after` is empty, and none if it is not
+// on the path.
 std::span<const PathStep> steps_behind(const Path& path, const std::string& after) {
   if (after.empty()) {
     return path.steps;

@@ -27,31 +27,33 @@ struct PathStep {
 
 struct Path {
   std::vector<PathStep> steps;
-  std::vector<std::string> experiments;  // the ids of all experiments, also those beside the path
+  // The ids of all experiments, including those that are not on the path.
+  std::vector<std::string> experiments;
 
   bool has(const std::string& id) const;
 };
 
-// Without the labs that `chapters` lacks. If it has none of the path's labs, the path has no steps.
+// Loads the path without the labs that `chapters` lacks. If all of the path's labs are missing, the
+// path has no steps.
 Result<Path> load_path(const std::filesystem::path& labs_folder,
                        const std::vector<Chapter>& chapters);
 
 // The path with only its experiments, from the text of the project's own chapters.toml.
 Path path_of_experiments(std::string_view chapters_toml);
 
-// The first step behind step `after` that is not done. Null: there is none.
+// Returns the first step after step `after` that is not done, or null if there is none.
 const PathStep* next_step(const Path& path, const Progress& progress,
                           const std::string& after = "");
 
-// The path's first lab behind step `after` that is not passed. Null: there is none, or `after` is
-// not on the path.
+// Returns the path's first lab after step `after` that is not passed. Returns null if there is
+// none, or if `after` is not on the path.
 const LabFiles* lab_behind(const Path& path, const Progress& progress, const std::string& after);
 
 // The lab that a terminal offers after lab `after`: lab_behind, or else the chapters' next lab.
 const LabFiles* lab_to_take(const Path& path, const std::vector<Chapter>& chapters,
                             const Progress& progress, const std::string& after = "");
 
-// {"steps": [...], "experiments": {id: whether it is done}}, with English titles.
+// Returns {"steps": [...], "experiments": {id: whether it is done}}, with English titles.
 nlohmann::json json_of(const Path& path, const Progress& progress);
 
 }  // namespace kraftlab

@@ -14,10 +14,11 @@
 namespace kraftlab {
 namespace {
 
-// A table of the file. A mistake in it throws std::invalid_argument.
+// One TOML table of a questions file. Its methods throw std::invalid_argument for a mistake in the
+// table.
 struct QuestionTable {
   const toml::table& table;
-  std::string path;  // "questions[0]."
+  std::string path;  // The prefix for keys in error messages, such as "questions[0]."
 
   void require(bool holds, std::string_view key, const std::string& what) const {
     if (!holds) {
@@ -27,7 +28,8 @@ struct QuestionTable {
     }
   }
 
-  // Also checks the translations, so that a mistake shows in every language.
+  // Rejects each key that is not in the comma-separated `keys`. Also checks the translated texts,
+  // so that a mistake in one is reported whatever the user's language is.
   void allow_keys(const std::string& keys) const {
     static const RE2 translation("(text|why)_[a-z]{2,3}");
     for (const auto& entry : table) {
@@ -73,7 +75,8 @@ struct QuestionTable {
   }
 };
 
-// A stored answer must fit one choice only.
+// Returns the names by which a stored answer may refer to this choice. No earlier choice may have
+// one of them, because an answer must match one choice only.
 std::set<std::string> names_of_choice(const QuestionTable& row,
                                       const std::vector<QuestionChoice>& earlier) {
   std::set<std::string> names;

@@ -10,8 +10,11 @@
 namespace kraftlab {
 
 struct QuestionChoice {
-  std::string id;               // what an answer stores; the English text if the file has no id
-  std::set<std::string> names;  // what a stored answer may call it: its id, English text or `was`
+  // The id that a learner's answer stores. It is the choice's English text if the file gives no id.
+  std::string id;
+  // All names by which a stored answer may refer to this choice: its id, its English text and the
+  // value of its key `was`.
+  std::set<std::string> names;
   std::string text;
   std::string why;
   bool is_correct = false;
@@ -20,15 +23,17 @@ struct QuestionChoice {
 struct LabQuestion {
   std::string id;
   int step = 0;
-  bool is_prediction = false;  // asked before its step, and explained after it
-  bool is_retired = false;     // only for learners who have answered it
+  // A prediction is asked before its step, and explained after the step.
+  bool is_prediction = false;
+  bool is_retired = false;  // A retired question is shown only to learners who have answered it.
   std::string text;
-  std::string rows;  // for `./lab replay --rows`; may be empty
+  std::string rows;  // The argument for `./lab replay --rows`. It may be empty.
   std::vector<QuestionChoice> choices;
 };
 
-// In the file's order, followed by those of questions_retired.toml; none without the files. Each
-// text is one line. An error names the file, the line and the key.
+// Returns the questions of questions.toml in order, followed by those of questions_retired.toml. A
+// missing file has no questions. Each text is one line. An error names the file, the line and the
+// key.
 Result<std::vector<LabQuestion>> load_questions(const LabFiles& lab, const std::string& language,
                                                 int step_count);
 

@@ -18,7 +18,8 @@
 namespace kraftlab {
 namespace {
 
-using Sources = std::vector<std::pair<std::string, std::string>>;  // paths, with their texts
+// Each source file's path and text.
+using Sources = std::vector<std::pair<std::string, std::string>>;
 
 Sources read_sources(const std::filesystem::path& solution, const std::vector<std::string>& names) {
   constexpr uintmax_t source_bytes_max = 1U << 20;
@@ -39,8 +40,8 @@ Sources run_and_its_files(const std::filesystem::path& solution) {
                       source_files_named_in("run " + read_file(solution / "run"), solution));
 }
 
-// Headers, and the code in subfolders except tests. Other files beside `run` do not count, because
-// a learner may have left another starter there.
+// Reads a solution's headers, and the code in its subfolders except tests. Other files beside `run`
+// do not count, because a learner may have left another starter there.
 Sources library_code(const std::filesystem::path& solution) {
   const RE2 is_code(R"(/.*\.(py|go|java|kt|cc|cpp)$|\.h$)");
   const RE2 is_test(R"((^|/)tests?/|_test\.\w+$)");
@@ -56,14 +57,15 @@ Sources library_code(const std::filesystem::path& solution) {
 std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::path& solution) {
   struct Call {
     const char* api;
-    std::string_view beginning;  // of a line
-    std::string_view unless;     // the file has this
+    std::string_view beginning;  // A source line that begins with this text makes the call.
+    std::string_view unless;     // The call counts as checked if its file contains this text.
   };
   constexpr Call calls[] = {{"Produce", "producer.flush()", "on_delivery"},
                             {"Produce", "producer_->flush(", "dr_cb"},
                             {"Produce", "producer->flush(", "dr_cb"},
                             {"OffsetCommit", "consumer_->commitSync(", ""}};
-  const RE2 reads_variable(R"(["'${]BOOTSTRAP)");  // then the address is only its default
+  // On a line that reads $BOOTSTRAP, a literal address is only the default value.
+  const RE2 reads_variable(R"(["'${]BOOTSTRAP)");
   const RE2 fixed_address(
       R"(^(?:[^#/*]|/[^/]|[ (]\*)*?((?:localhost|127\.0\.0\.1):\d+|[\w.-]+:[12]?909\d))");
   std::map<std::string, std::string> found;
@@ -98,12 +100,15 @@ Client client_in(const std::filesystem::path& solution) {
       {"import org.springframework", Client::Spring},
       {"import org.apache.kafka", Client::Java},
       {"<librdkafka/", Client::Cpp},
-      {"AIOKafka", Client::Aiokafka},  // not its import: others borrow its partitioner
+      // The class name comes before the import, because programs with other clients import
+      // aiokafka's partitioner.
+      {"AIOKafka", Client::Aiokafka},
       {"confluent_kafka", Client::ConfluentKafka},
       {"from kafka", Client::KafkaPython},
       {"import kafka", Client::KafkaPython},
       {"aiokafka", Client::Aiokafka},
-      {"lab-go", Client::FranzGo},  // a program without a client counts as its language's starter
+      // A program that names no client counts as using the client of its language's starter.
+      {"lab-go", Client::FranzGo},
       {"lab-cpp", Client::Cpp},
       {"lab-java", Client::Java},
       {"lab-python", Client::ConfluentKafka},
@@ -115,14 +120,15 @@ Client client_in(const std::filesystem::path& solution) {
   }
   const bool names_tool = sources.contains("kafka-") || sources.contains("kcat ");
   for (const auto& [name, text] : library_code(solution)) {
-    sources += name.contains('/') ? text : "";  // a header may be that of another starter
+    // Only files in subfolders count, because a header beside `run` may belong to another starter.
+    sources += name.contains('/') ? text : "";
   }
   for (const auto& [text, client] : imports) {
     if (sources.contains(text)) {
       return client;
     }
   }
-  std::error_code error;  // as if the file were absent
+  std::error_code error;  // A file that cannot be examined counts as absent.
   const auto has = [&](const char* file) {
     return std::filesystem::exists(solution / file, error);
   };

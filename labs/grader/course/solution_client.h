@@ -1,4 +1,5 @@
-// What a solution's source files show of its client library. It explains a verdict, and decides none.
+// What a solution's source files show about its use of a client library. This can explain a
+// verdict, but never decides one.
 #pragma once
 
 #include <filesystem>
@@ -11,8 +12,9 @@ namespace kraftlab {
 
 Client client_in(const std::filesystem::path& solution);
 
-// By API, the first line that ignores how such a request ends, as the starters before 0.4 did:
-// "main.py:23: producer.flush()". Under `fixed_address_key`, the first that names a broker's address.
+// unchecked_calls_in() maps an API's name to the first source line that ignores the result of such
+// a request, as the starters before 0.4 did: "main.py:23: producer.flush()". Under this key, it
+// returns the first line that hard-codes a broker's address.
 inline constexpr const char* fixed_address_key = "address";
 std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::path& solution);
 

@@ -72,7 +72,8 @@ void check_toml_limits(std::string_view text) {
 }  // namespace
 
 kafka::Result<toml::table> read_toml_file(const std::filesystem::path& file) {
-  if (std::error_code is_missing; is_other(status(file, is_missing))) {  // a pipe would never end
+  // Reading a pipe or a device might never end.
+  if (std::error_code is_missing; is_other(status(file, is_missing))) {
     return kafka::fail(kafka::ErrorCode::InvalidConfig,
                        file.string() + " is a pipe or a device. Replace it with a file.");
   }

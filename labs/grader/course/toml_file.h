@@ -15,7 +15,8 @@
 
 namespace kraftlab {
 
-// An empty table if there is no such file. An error names the file and, for its content, the line.
+// Returns an empty table if the file does not exist. An error names the file and, for a mistake in
+// its content, the line.
 kafka::Result<toml::table> read_toml_file(const std::filesystem::path& file);
 
 }  // namespace kraftlab
