@@ -12,7 +12,8 @@ struct ClientRow {
   const char* Term::* term;
 };
 
-// In the order of Client. Many languages wrap librdkafka, so its name on the wire tells nothing.
+// The rows are in the order of enum Client. librdkafka has no software name here, because clients
+// in many languages send that name.
 constexpr std::array<ClientRow, 9> client_rows = {{
     {"", "", "", &Term::usual},
     {"shell", "", "sh", &Term::shell},

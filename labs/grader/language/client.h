@@ -18,14 +18,16 @@ enum class Client : uint8_t {
   Spring
 };
 
-std::string_view name(Client client);         // "kafka-python"; empty for Unknown
-std::string_view language_of(Client client);  // as `./lab start --in` names it: "python"
-// By its name(), or by what it calls itself in ApiVersions.
+// Returns a name such as "kafka-python", or an empty string for Client::Unknown.
+std::string_view name(Client client);
+// Returns the client's language as `./lab start --in` names it, such as "python".
+std::string_view language_of(Client client);
+// Finds a client by its name(), or by the software name that it sends in ApiVersions.
 Client client_named(std::string_view name);
 
-// A piece of code or a setting, as an argument of a message. It is never translated, and must be a
-// constant: the message points to it. Null: as usual; for aiokafka, as in kafka-python; for
-// Spring, as in Java.
+// The name of a call or a setting in each client, for use as an argument of a message. It is never
+// translated, and must be a constant, because the message points to it. A null field falls back to
+// `usual`, except that aiokafka first tries kafka-python's field, and Spring first tries Java's.
 struct Term {
   const char* usual;
   const char* shell = nullptr;

@@ -25,8 +25,8 @@
 
 namespace kraftlab {
 
-// The number of a request in its run, from 1; 0: none. A message remembers the frames that it names,
-// so the story marks exactly those.
+// The number of a request in its run, counted from 1, or 0 for no request. A message remembers the
+// frames that it names, so that the replay of the run can mark exactly those.
 struct Frame {
   uint64_t number = 0;
   constexpr operator uint64_t() const { return number; }
@@ -40,12 +40,14 @@ struct Count {
 
 class Message {
  public:
-  // The text for an id, as ngettext() chooses it. `plural_id` is null if the message has no count.
+  // Returns the translated text for a message id, as ngettext() does. `plural_id` is null if the
+  // message has no count.
   using Lookup = std::function<std::string(const char* id, const char* plural_id, uint64_t count)>;
 
   Message() = default;
   Message(const char* id, const char* plural_id, std::initializer_list<Message> arguments);
-  Message(const char* id, std::vector<Message> arguments);  // without an id: one after the other
+  // With a null `id`, the message is the concatenation of its arguments.
+  Message(const char* id, std::vector<Message> arguments);
   explicit Message(std::string_view text);
   explicit Message(Count count);
   explicit Message(Frame frame) : text_(std::to_string(frame.number)), frame_(frame) {}
@@ -54,24 +56,27 @@ class Message {
 
   bool empty() const { return id_ == nullptr && text_.empty() && arguments_.empty(); }
   std::string english() const;
-  // `frame_mark` stands before and after the number of each frame.
+  // Returns the translated text, with `frame_mark` before and after each frame number.
   std::string text(const Lookup& lookup, std::string_view frame_mark = {}) const;
   std::vector<uint64_t> frames() const;
-  // Spells its terms as the client does. Returns those that differ from the usual spelling.
+  // Replaces the message's terms with this client's names for them. Returns the terms whose text
+  // has changed.
   std::vector<const Term*> spell_for(Client client);
-  // Marks advice that gives a step's fix away. steps.toml names it by this id.
+  // Marks this message as advice that reveals how to solve a step. steps.toml refers to the advice
+  // by `id`.
   Message as_lesson(std::string_view id) &&;
-  bool has_lesson(std::string_view id) const;  // also in one of its arguments
+  // Returns whether this message or one of its arguments is marked by as_lesson(id).
+  bool has_lesson(std::string_view id) const;
 
  private:
-  const char* id_ = nullptr;  // null: text_, or the arguments in a row
+  const char* id_ = nullptr;  // Without an id, the message is `text_` followed by its arguments.
   const char* plural_id_ = nullptr;
   std::vector<Message> arguments_;
   std::string text_;
   std::optional<uint64_t> count_;
   Frame frame_;
   const Term* term_ = nullptr;
-  std::string_view lesson_;  // a literal
+  std::string_view lesson_;  // The id given to as_lesson(), which must be a string literal.
 };
 
 // A message id with one {} for each argument; any other does not compile.
@@ -110,7 +115,7 @@ inline Message verbatim(std::string_view text) {
   return Message(text);
 }
 
-// The parts that are not empty, with the separator between them.
+// Joins the parts that are not empty, with the separator between them.
 Message joined(const std::vector<Message>& parts, const Message& separator);
 Message joined(const std::vector<Message>& parts, std::string_view separator);
 

@@ -12,7 +12,8 @@ namespace kraftlab {
 MoFile::MoFile(const std::filesystem::path& file) {
   constexpr uint32_t magic = 0x950412de;
   const std::string bytes = read_file(file);
-  const auto number = [&](size_t at) {  // 0 behind the end
+  // Reads the uint32 at this byte offset, or returns 0 beyond the end of the file.
+  const auto number = [&](size_t at) {
     uint32_t value = 0;
     if (at + sizeof value <= bytes.size()) {
       std::memcpy(&value, &bytes[at], sizeof value);
@@ -28,7 +29,7 @@ MoFile::MoFile(const std::filesystem::path& file) {
     const std::string id = text(number(12), index);
     forms_[id.substr(0, id.find('\0'))] = text(number(16), index);
   }
-  forms_.erase("");  // the header
+  forms_.erase("");  // The entry with the empty id is the catalog's header.
 }
 
 std::optional<std::string> MoFile::find(std::string_view id, size_t form) const {

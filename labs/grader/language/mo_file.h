@@ -19,16 +19,19 @@ namespace kraftlab {
 
 class MoFile {
  public:
-  explicit MoFile(const std::filesystem::path& file);  // a missing file translates nothing
+  // If the file is missing, the catalog is empty.
+  explicit MoFile(const std::filesystem::path& file);
 
   [[nodiscard]] std::optional<std::string> find(std::string_view id, size_t form) const;
   [[nodiscard]] const auto& entries() const { return forms_; }
 
  private:
-  std::map<std::string, std::string, std::less<>> forms_;  // by the id's singular
+  // Maps the singular of each message id to its translated forms, separated by '\0'.
+  std::map<std::string, std::string, std::less<>> forms_;
 };
 
-// Which form the language takes for this count. The build makes it from each Plural-Forms header.
+// Returns the index of the plural form that the language uses for the count `n`. The build
+// generates this function from each catalog's Plural-Forms header.
 size_t plural_form(std::string_view language, uint64_t n);
 
 }  // namespace kraftlab

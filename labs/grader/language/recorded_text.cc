@@ -6,7 +6,7 @@
 namespace kraftlab {
 namespace {
 
-// The first that fits is taken.
+// A text is parsed as the first of these sentences that matches it.
 constexpr const char* recorded_sentences[] = {
     broker_did_not_start, broker_did_not_stop,  settings_refused,   setting_without_value,
     setting_not_allowed,  setting_invalid,      at_line_and_column, variable_not_set,
@@ -14,7 +14,8 @@ constexpr const char* recorded_sentences[] = {
     broker_died,          nothing_advertised};
 
 Message nested_message_in(std::string_view text, int depth) {
-  constexpr int depth_max = 3;  // a learner may have written the file
+  // The recursion is limited, because the text may come from a file that a learner wrote.
+  constexpr int depth_max = 3;
   for (const char* id : recorded_sentences) {
     if (const auto parts = depth < depth_max ? arguments_in(id, text) : std::nullopt) {
       std::vector<Message> arguments;

@@ -28,7 +28,8 @@ inline constexpr auto nothing_advertised = msgid(
     "environment: KAFKA_ADVERTISED_LISTENERS is not set, so the broker advertises its listeners");
 inline constexpr auto no_such_name = msgid("{}: there is no such name");
 
-// Any other text stays verbatim. An argument may be one of the sentences, too.
+// Turns one of the sentences above back into a translatable message. Its arguments may be such
+// sentences, too. Any other text is returned verbatim.
 Message message_in_text(std::string_view text);
 
 }  // namespace kraftlab
