@@ -13,7 +13,8 @@
 namespace kraftlab {
 namespace {
 
-// The last request before the event on its connection, of this API if one is given.
+// Returns the last request before the event on the event's connection, or null. With `api_key`,
+// only requests of that API count.
 const Exchange* request_behind(const Model& model, const Event& event,
                                std::optional<int16_t> api_key = std::nullopt) {
   for (const Exchange& exchange :

@@ -12,10 +12,10 @@
 
 namespace kraftlab {
 
-// The listeners that a program is told about.
+// The names of the broker's listeners whose addresses a program gets.
 inline constexpr std::string_view tls_listener = "SASL_SSL";
 inline constexpr std::string_view no_tls_listener = "SASL_PLAINTEXT";
-// Only this program (its act, from 1) knows the listener's address.
+// Returns the name of a listener whose address only this program knows. Programs count from 1.
 std::string impostor_listener(int program);
 
 bool is_secured(const RunData& data);
@@ -26,7 +26,7 @@ struct UserLogin : Fact {
   std::string mechanism;
 };
 
-// The request that the authorizer refused, in whole or in part.
+// A request that the authorizer refused, in whole or in part.
 struct DeniedRequest : Fact {
   kafka::evidence::Denial denial;
 };
@@ -37,13 +37,14 @@ struct StoredAcl : Fact {
 };
 
 std::vector<UserLogin> logins_of(const Model& model);
-// Each SaslHandshake and SaslAuthenticate that got an error.
+// Returns each SaslHandshake and SaslAuthenticate request that got an error.
 std::vector<Fact> refused_logins_of(const Model& model);
 std::map<uint64_t, std::string> principals_by_connection(const Model& model);
 std::vector<DeniedRequest> denials_of(const Model& model);
-// Also those that got an error. Empty if the request is no CreateAcls.
+// Returns the ACLs that a CreateAcls request names, including those that got an error. Returns none
+// for any other request.
 std::vector<StoredAcl> acls_asked_for(const Model& model, const Exchange& exchange);
-// Those that no DeleteAcls has removed.
+// Returns the ACLs that were created and that no DeleteAcls has removed.
 std::vector<StoredAcl> acls_of(const Model& model);
 
 }  // namespace kraftlab

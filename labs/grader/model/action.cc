@@ -11,7 +11,7 @@
 namespace kraftlab {
 namespace {
 
-// References to its fields: one for each {} of its format.
+// Returns a tuple of references to an action's fields, one for each {} of its format.
 template <class Kind>
 auto fields_of(Kind& one) {
   constexpr auto count = std::ranges::count(std::string_view(Kind::format), '{');
@@ -56,7 +56,7 @@ bool parse_as(std::string_view text, action::Any& parsed) {
 
 template <class... Kinds>
 void parse_into(std::string_view text, std::variant<Kinds...>& parsed) {
-  (parse_as<Kinds>(text, parsed) || ...);  // the last kind fits every text
+  (parse_as<Kinds>(text, parsed) || ...);  // The last kind, Note, matches every text.
 }
 
 }  // namespace

@@ -16,24 +16,27 @@
 namespace kraftlab {
 namespace action {
 
-// An action without `traits` has these defaults.
+// Properties of a kind of action. An action without a member `traits` has these defaults.
 struct Traits {
-  bool is_in_trials = false;  // `./lab try` does it, too
-  bool is_announced = true;   // the learner is told to expect errors
+  bool is_in_trials = false;  // Whether the action is also carried out in `./lab try`.
+  // Whether the grader announces the action, and tells the learner to expect errors.
+  bool is_announced = true;
 };
 
-// --- To the program of an act, counted from 1.
+// --- Actions on the learner's programs. `program` counts from 1.
 
 struct StartProgram {
   static constexpr const char* format = "act {}";
   static constexpr Traits traits{.is_in_trials = true};
   int program = 0;
 };
-struct KillProgram {  // it stays dead
+// Kills the program, and does not restart it.
+struct KillProgram {
   static constexpr const char* format = "kill program {}";
   int program = 0;
 };
-struct SuspendProgram {  // SIGSTOP, as on a suspended machine
+// Suspends the program with SIGSTOP, as if its machine were suspended.
+struct SuspendProgram {
   static constexpr const char* format = "suspend program {}";
   int program = 0;
 };
@@ -46,42 +49,51 @@ struct ResumeProgram {
   static constexpr const char* format = "resume program {}";
   int program = 0;
 };
-struct CrashAtCommit {  // labs/16_postgres/database.h
+// Crashes the program at a database commit (labs/16_postgres/database.h).
+struct CrashAtCommit {
   static constexpr const char* format = "crash program {}: {} its database commit to {}";
   int program = 0;
-  std::string moment;  // "after", or "before": the transaction was rolled back
-  std::string tables;  // that it wrote: "handled, invoices"
+  // "after" the commit, or "before" it, in which case the transaction was rolled back.
+  std::string moment;
+  std::string tables;  // The tables that the transaction wrote, such as "handled, invoices".
   [[nodiscard]] bool is_after() const { return moment == "after"; }
 };
-struct CrashProgram {  // it is killed, and started again
+// Kills the program, and starts it again.
+struct CrashProgram {
   static constexpr const char* format = "crash program {}: {}";
   int program = 0;
-  std::string why;  // tells one crash from another
+  // A label that makes each crash unique, because an action with the same text is done only once.
+  std::string why;
 };
 
-struct RestartSilent {  // as a liveness probe would
+// Restarts a program that makes no progress, as a liveness probe would.
+struct RestartSilent {
   static constexpr const char* format = "restart the silent program {}";
   int program = 0;
 };
-struct RestartProgram {  // if its latest start has exited
+// Starts the program again if it has exited.
+struct RestartProgram {
   static constexpr const char* format = "start program {} again";
   int program = 0;
 };
-struct ReplaceProgram {  // labs/grader/declarative/takeover.h
+// Kills the program, and lets a new start take over (labs/grader/declarative/takeover.h).
+struct ReplaceProgram {
   static constexpr const char* format = "replace program {} with a new start";
   int program = 0;
 };
-struct DeliverCommit {  // the EndTxn that its program had sent when it was killed
+// Delivers the EndTxn request that a program had sent when it was killed.
+struct DeliverCommit {
   static constexpr const char* format = "the commit of producer {} in epoch {} arrives late: {}";
   static constexpr Traits traits{.is_announced = false};
   std::string producer_id;
   std::string epoch;
   std::string transactional_id;
 };
-struct AbortTransaction {  // that its program has abandoned, as its timeout would
+// Aborts a transaction that a program has abandoned, as the transaction's timeout would.
+struct AbortTransaction {
   static constexpr const char* format = "abort the transaction of frame {}: {}";
   static constexpr Traits traits{.is_announced = false};
-  int frame = 0;  // in which it began
+  int frame = 0;  // The request with which the transaction began.
   std::string transactional_id;
 };
 
@@ -91,7 +103,7 @@ struct SendLines {
   static constexpr const char* format = "send to {} {}";
   static constexpr Traits traits{.is_in_trials = true, .is_announced = false};
   std::string topic;
-  std::string lines;  // a record each, with \n between them
+  std::string lines;  // One record on each line, with \n between the lines.
 };
 struct SendList {
   static constexpr const char* format = "send {} to {}";
@@ -99,13 +111,15 @@ struct SendList {
   std::string list;
   std::string topic;
 };
-struct AppendList {  // to a file in LAB_DATA
+// Appends the lines of one of the run's lists to a file in LAB_DATA.
+struct AppendList {
   static constexpr const char* format = "append {} to {}";
   static constexpr Traits traits{.is_in_trials = true, .is_announced = false};
   std::string list;
   std::string file;
 };
-struct DeleteRecords {  // of its first partition, as retention would
+// Deletes the records of the topic's first partition, as retention would.
+struct DeleteRecords {
   static constexpr const char* format = "delete the records of {}";
   static constexpr Traits traits{.is_announced = false};
   std::string topic;
@@ -116,7 +130,7 @@ struct RunSql {
   std::string statement;
 };
 
-// --- To a cluster's nodes, in the words of labs/local/cluster/cluster.h.
+// --- Actions on a cluster's nodes. Their texts are the commands of labs/local/cluster/cluster.h.
 
 struct KillNode {
   static constexpr const char* format = "kill {}";
@@ -150,22 +164,27 @@ struct StopNode {
   static constexpr const char* format = "stop {}";
   int node = 0;
 };
-struct ServeOrder {  // a program's `lab-node`: the deed is its StopNode or RestartNode
+// Carries out what a program has requested with `lab-node`. The evidence records the resulting
+// StopNode or RestartNode.
+struct ServeOrder {
   static constexpr const char* format = "order {}: {}";
   static constexpr Traits traits{.is_in_trials = true, .is_announced = false};
-  int number = 0;  // its line in the file
+  int number = 0;  // The line of this request in the file of `lab-node` requests.
   std::string action;
 };
-struct SurveyReplicas {  // the deed is Replicas
+// Asks the brokers where the replicas are. The evidence records the result as Replicas.
+struct SurveyReplicas {
   static constexpr const char* format = "survey the replicas";
   static constexpr Traits traits{.is_in_trials = true, .is_announced = false};
 };
-struct AddFault {  // in the words of broker/evidence/fault_injector.h
+// Adds a fault, written in the syntax of broker/evidence/fault_injector.h.
+struct AddFault {
   static constexpr const char* format = "add {}";
   static constexpr Traits traits{.is_announced = false};
   std::string fault;
 };
-struct AddFaultAtRestart {  // after the kill, so that the old program cannot set it off
+// Adds a fault between the next kill and the restart, so that the old process cannot trigger it.
+struct AddFaultAtRestart {
   static constexpr const char* format = "at the next restart, add {}";
   static constexpr Traits traits{.is_announced = false};
   std::string fault;
@@ -175,54 +194,64 @@ struct RemoveFault {
   static constexpr Traits traits{.is_announced = false};
   std::string fault;
 };
-struct KeepGroupsOn {  // puts their coordinator there
+// Makes this node the coordinator of all groups.
+struct KeepGroupsOn {
   static constexpr const char* format = "keep groups on {}";
   static constexpr Traits traits{.is_in_trials = true};
   int node = 0;
 };
 
-// --- To a secured broker (labs/20_security/run_security.h).
+// --- Actions on a secured broker (labs/20_security/run_security.h).
 
-struct ChangePassword {  // at the broker and in LAB_DATA. Open connections stay
+// Changes the user's password at the broker and in LAB_DATA. Open connections stay open.
+struct ChangePassword {
   static constexpr const char* format = "change the password of {}";
   std::string user;
 };
-struct Intrude {  // labs/20_security/intruder.h
+// Runs the intruder of labs/20_security/intruder.h.
+struct Intrude {
   static constexpr const char* format = "intrude {}";
   static constexpr Traits traits{.is_announced = false};
   std::string group;
 };
 
-// --- What the grader only records.
+// --- Observations, which the grader only records.
 
-struct BeginProbe {  // labs/grader/verdict/error_probe.h
+// A round of the error probe begins (labs/grader/verdict/error_probe.h).
+struct BeginProbe {
   static constexpr const char* format = "One more input follows, and the broker rejects its {}";
-  std::string write;  // "write to bills"; in earlier releases, "result"
+  std::string write;  // A text such as "write to bills". Earlier releases recorded "result".
 };
-struct RefuseLookup {  // labs/22_schemas/registry_outage.h
+// The schema registry has refused a lookup (labs/22_schemas/registry_outage.h).
+struct RefuseLookup {
   static constexpr const char* format = "The registry refuses to look up a schema, attempt {}";
   int attempt = 0;
 };
-struct Setting {  // of the learner's cluster.properties
+// One setting of the learner's cluster.properties.
+struct Setting {
   static constexpr const char* format = "setting {}={}";
   std::string name;
   std::string value;
 };
-struct Answer {  // of answers.txt
+// One answer in the learner's answers.txt.
+struct Answer {
   static constexpr const char* format = "answer {}={}";
   std::string name;
   std::string value;
 };
-struct Table {  // table_view.h
+// A snapshot of a database table (table_view.h).
+struct Table {
   static constexpr const char* format = "table {}";
   std::string json;
 };
-struct FileLine {  // of a watched file
+// A new line in one of the program's output files that the grader watches.
+struct FileLine {
   static constexpr const char* format = "line in {}: {}";
   std::string file;
   std::string text;
 };
-struct Replicas {  // "orders-0 on 1,2,3 in sync 1,3; orders-1 on ..."
+// Each partition's replicas and ISR: "orders-0 on 1,2,3 in sync 1,3; orders-1 on ...".
+struct Replicas {
   static constexpr const char* format = "replicas: {}";
   std::string partitions;
 };
@@ -255,7 +284,8 @@ struct HiddenToolCalled {
   static constexpr const char* format = "the program called the hidden tool {}";
   std::string tool;
 };
-struct Missing {  // as lab-missing prints it
+// Software that the machine lacks, and how to install it, as lab-missing prints them.
+struct Missing {
   static constexpr const char* format = "missing {}: {}";
   std::string what;
   std::string remedy;
@@ -264,7 +294,8 @@ struct NoSandbox {
   static constexpr const char* format = "the sandbox did not start: {}";
   std::string why;
 };
-struct LookupFailed {  // labs/grader/compose/preload/names.cc writes this and the next
+// A host name was not found. labs/grader/compose/preload/names.cc writes this and Dialled.
+struct LookupFailed {
   static constexpr const char* format = "{} looks up {}: there is no such name";
   std::string place;
   std::string host;
@@ -274,13 +305,14 @@ struct Dialled {
   std::string place;
   std::string address;
 };
-struct Note {  // for the story, and any other sentence
+// Free text for the replay of a run. A text that matches no other action is parsed as a Note.
+struct Note {
   static constexpr const char* format = "{}";
   static constexpr Traits traits{.is_in_trials = true};
   std::string text;
 };
 
-// A text is the first of these whose format fits it.
+// parse_action() picks the first of these types whose format matches the text.
 using Any = std::variant<
     StartProgram, KillProgram, SuspendProgram, SuspendProgramFor, ResumeProgram, CrashAtCommit,
     CrashProgram, AbortTransaction, SendLines, SendList, AppendList, RunSql, KillNode, PauseNode,
@@ -292,7 +324,8 @@ using Any = std::variant<
 
 }  // namespace action
 
-// A class of its own only so that its copies are compiled once: they would cost each lab seconds.
+// Action is a class instead of an alias, so that the variant's copy and move operations are
+// compiled only once. They would add seconds to the build of each lab.
 struct Action : action::Any {
   using action::Any::Any;
   Action(const Action&);
@@ -318,7 +351,7 @@ std::optional<Kind> action_in(const Deed& deed) {
   return found != nullptr ? std::optional(std::move(*found)) : std::nullopt;
 }
 
-// Oldest first.
+// Returns the recorded actions of this kind, oldest first.
 template <class Kind>
 std::vector<Kind> actions_of(const History& history) {
   std::vector<Kind> all;
@@ -330,7 +363,7 @@ std::vector<Kind> actions_of(const History& history) {
   return all;
 }
 
-// The first deed of this kind; nullptr if there is none.
+// Returns the first recorded action of this kind, or nullptr if there is none.
 template <class Kind>
 const Deed* find_deed(const History& history) {
   for (const Deed& deed : history.deeds) {
@@ -341,7 +374,7 @@ const Deed* find_deed(const History& history) {
   return nullptr;
 }
 
-// When it was first done; INT64_MAX if it was not.
+// Returns when an action of this kind was first recorded, or INT64_MAX if none was.
 template <class Kind>
 int64_t deed_time_us(const History& history) {
   const Deed* deed = find_deed<Kind>(history);

@@ -8,10 +8,10 @@
 
 namespace kraftlab {
 
-// One broker in the answer to a Metadata request.
+// One broker's address in a Metadata response.
 struct AdvertisedAddress : Fact {
-  std::string listener;  // that read the request
-  std::string address;   // "broker:9092"
+  std::string listener;  // The listener that received the request.
+  std::string address;   // The host and port, such as "broker:9092".
 };
 
 std::vector<AdvertisedAddress> advertised_addresses_of(const Model& model);

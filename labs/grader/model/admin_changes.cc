@@ -1,5 +1,5 @@
-// The model's administrative changes. An API counts as one unless it is known to be harmless, so a
-// new API cannot open a way around a lab.
+// Reads the model's administrative changes. Every API counts as a change unless it is known to be
+// harmless, so a program cannot use a new API to bypass a lab's rules.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -21,7 +21,7 @@ namespace {
 
 using kafka::ApiKey;
 
-// Reading, and what producers and members do in their ordinary work.
+// Returns whether the API only reads, or is part of a producer's or group member's ordinary work.
 bool is_ordinary_api(ApiKey key) {
   using enum ApiKey;
   constexpr std::array ordinary = {Produce,
@@ -55,7 +55,7 @@ bool is_ordinary_api(ApiKey key) {
          api.starts_with("List");
 }
 
-// Gives the change the error of the result that has its name.
+// Sets `change.error` from the response's result with this name, or to no_answer if there is none.
 void take_error(AdminChange& change, const auto& results, const std::string& name, auto name_of) {
   const auto found = std::ranges::find(results, name, name_of);
   change.error = found != results.end() ? found->error_code : no_answer;

@@ -17,7 +17,8 @@ Windowing windowing_of(const RunData& run) {
 }
 
 std::vector<WindowedRecord> windowed_records(const Model& model, std::string_view topic) {
-  constexpr int64_t timestamp_ms_max = INT64_MAX / 2;  // a file may claim any
+  // An evidence file may contain any timestamp, and this limit prevents an overflow.
+  constexpr int64_t timestamp_ms_max = INT64_MAX / 2;
   const Windowing windows = windowing_of(model.run);
   std::vector<WindowedRecord> records;
   int64_t stream_time_ms = 0;

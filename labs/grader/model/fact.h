@@ -15,22 +15,27 @@ inline constexpr int16_t no_answer = -1;
 struct Fact {
   Frame frame;
   uint64_t connection = 0;
-  int node = 0;  // that read the request; 0: the only one
+  int node = 0;  // The node that received the request, or 0 in a run with a single broker.
   Sender sender = Sender::Program;
-  int program = 0;       // its act, from 1; 0: none, or not known
-  int incarnation = -1;  // in Model::incarnations; -1: none, or not known
+  // The sending program's number, from 1, or 0 if no program is known to have sent the request.
+  int program = 0;
+  // The index of the sender in Model::incarnations, or -1 if no program is known to be the sender.
+  int incarnation = -1;
   std::string client_id;
   int64_t arrived_us = 0;
-  int64_t handled_us = 0;     // when the broker had its answer; 0: never
-  int64_t answered_us = 0;    // when that answer left; 0: never
-  int16_t error = no_answer;  // for this fact's partition, topic or group
-  bool is_dropped = false;    // a planned fault kept the broker from handling it
-  bool is_rejected = false;   // that fault was `reject` (broker/evidence/crashes.h)
+  int64_t handled_us = 0;   // When the broker had its response ready, or 0 if it never had.
+  int64_t answered_us = 0;  // When the broker sent the response, or 0 if it never did.
+  // The response's error code for this fact's partition, topic or group.
+  int16_t error = no_answer;
+  bool is_dropped = false;  // Whether a planned fault kept the broker from handling the request.
+  // Whether the request met the fault `reject` (broker/evidence/crashes.h).
+  bool is_rejected = false;
 
   bool by_program() const { return sender == Sender::Program; }
-  // The client has heard that it succeeded.
+  // Returns whether the broker has told the client that the request succeeded.
   bool is_acknowledged() const { return error == 0 && answered_us != 0; }
-  // A broker also handles a request whose client is gone before the answer.
+  // Returns whether the request succeeded. One without a response counts unless a fault dropped it,
+  // because a broker also handles a request whose client has gone.
   bool took_effect() const { return error == 0 || (error == no_answer && !is_dropped); }
 };
 

@@ -18,7 +18,8 @@ void take_fetched(Fetch& fetch, const kafka::FetchResponse::PartitionData& answe
         fetch.first = fetch.next == 0 ? std::max(batch.base_offset(), fetch.offset) : fetch.first;
         fetch.next = std::max(fetch.next, batch.next_offset());
       });
-  if (!walked) {  // the evidence has only the beginning of a long answer
+  // The evidence has only the beginning of a long response, so use an upper bound for its end.
+  if (!walked) {
     fetch.next = std::max(
         fetch.next, fetch.is_read_committed ? answer.last_stable_offset : answer.high_watermark);
   }
@@ -60,7 +61,8 @@ void read_fetches(Model& model) {
           }
         }
         if (found.empty() && like.throttle_ms > 0 && !position.empty()) {
-          fetch_at(position.begin()->first);  // a throttled answer names no partition
+          // A throttled response names no partition, so the first known one stands in.
+          fetch_at(position.begin()->first);
         }
         for (auto& [place, fetch] : found) {
           model.fetches.push_back(std::move(fetch));

@@ -2,7 +2,8 @@
 
 namespace kraftlab {
 
-// The parser can report depths to a callback, but then takes quadratic time on a list of objects.
+// The depth is checked in a pass of its own. The library's parser can report depths to a callback,
+// but then takes quadratic time on a list of objects.
 nlohmann::json parse_json(std::string_view text) {
   int depth = 0;
   bool in_string = false;

@@ -8,13 +8,15 @@
 
 namespace kraftlab {
 
-// The library copies and prints a value recursively, so a much deeper one overflows the stack.
+// The limit on nesting. nlohmann::json copies and prints recursively, so a much deeper value
+// overflows the stack.
 inline constexpr int json_depth_max = 1000;
 
-// is_discarded() if the text is not JSON, or has more than json_depth_max levels.
+// Returns a value with is_discarded() if the text is not JSON, or has more than json_depth_max
+// levels.
 nlohmann::json parse_json(std::string_view text);
 
-// One line; bytes that are not UTF-8 become U+FFFD.
+// Prints JSON on one line. Bytes that are not UTF-8 become U+FFFD.
 template <class Value = nlohmann::ordered_json>
 std::string json_line(const Value& value) {
   return value.dump(-1, ' ', false, Value::error_handler_t::replace);

@@ -23,30 +23,31 @@ namespace kraftlab {
 
 // One start of a program.
 struct Incarnation {
-  int program = 0;  // its act, from 1
+  int program = 0;  // The program's number, which counts RunData::acts from 1.
   int process = 0;
   int64_t started_us = 0;
   int64_t ended_us = INT64_MAX;
-  ProgramState::Is is = ProgramState::Is::Started;  // the last that happened to it
+  ProgramState::Is is = ProgramState::Is::Started;  // The latest state of the process.
   int status = 0;
 };
 
 // The request at which a program crashed (broker/evidence/crashes.h).
 struct Crash : Fact {
-  size_t fault = 0;  // in run.faults
+  size_t fault = 0;  // The index of the crash's fault in run.faults.
   bool is_after = false;
-  std::string step;  // "Produce mails"
+  std::string step;  // The step at which the program crashed, such as "Produce mails".
 };
 
 // --- topics.cc
 
 struct Topic {
   int32_t partitions = 0;
-  std::vector<int32_t> replicas;  // of partition 0
-  std::optional<Fact> created;    // by CreateTopics; none: a client's lookup created it
+  std::vector<int32_t> replicas;  // The brokers that hold partition 0.
+  // The CreateTopics request. It is absent if the topic was created automatically.
+  std::optional<Fact> created;
 };
 
-// One topic in the answer to a Metadata request.
+// One topic in a Metadata response.
 struct TopicLookup : Fact {
   std::string topic;
 };
@@ -57,48 +58,55 @@ struct TopicLookup : Fact {
 // configuration that it names. AlterConfigs and IncrementalAlterConfigs are both `AlterConfigs`.
 struct AdminChange : Fact {
   kafka::ApiKey api = kafka::ApiKey::CreateTopics;
-  std::string topic;                          // empty: it is about something else
-  std::map<std::string, std::string> config;  // all own settings after CreateTopics or AlterConfigs
-  int32_t partitions = -1;                    // asked for by CreateTopics and CreatePartitions
+  std::string topic;  // Empty if the change is not about a topic.
+  // All overridden settings of the topic or broker after this CreateTopics or AlterConfigs.
+  std::map<std::string, std::string> config;
+  int32_t partitions = -1;  // The partition count that CreateTopics or CreatePartitions asked for.
   int16_t replication_factor = -1;
   bool is_broker_config = false;
-  std::string broker;  // whose configuration it is; empty: the default of all
-  std::map<int32_t, std::set<int32_t>> targets;  // of a reassignment: each broker's partitions
+  // The id of the broker whose configuration changes. It is empty for the default of all brokers.
+  std::string broker;
+  // The partitions that a reassignment gives to each broker.
+  std::map<int32_t, std::set<int32_t>> targets;
 };
 
 // --- records.cc
 
-// Where a record is at the end of the run.
+// What has become of a record by the end of the run.
 enum class Fate : uint8_t {
-  NotStored,  // refused, or its request was lost
-  Duplicate,  // a retry that the broker recognized; it has the first attempt's offset
-  Open,       // its transaction has not ended
+  NotStored,  // The broker refused the record, or its request was lost.
+  Duplicate,  // The broker recognized the record as a retry. It has the first attempt's offset.
+  Open,       // The record's transaction has not ended.
   Aborted,
-  Truncated,  // a new leader did not have it
+  Truncated,  // A new leader did not have the record.
   Stored,
-  Deleted,    // by retention, DeleteRecords or DeleteTopics
-  Compacted,  // the cleaner has passed a newer record of its key
+  Deleted,    // Retention, DeleteRecords or DeleteTopics has removed the record.
+  Compacted,  // The log cleaner has processed a newer record with the same key.
 };
 
 // One record of a Produce request.
 struct Record : Fact {
   std::string topic;
   int32_t partition = 0;
-  int64_t offset = -1;  // also without an answer, as with acks=0; -1: NotStored
+  // The record's offset, or -1 if it was not stored. Without a response, as with acks=0, the offset
+  // is inferred.
+  int64_t offset = -1;
   std::optional<std::string> key;
   std::optional<std::string> value;
-  std::map<std::string, std::string> headers;  // the last value of each name; a null one is empty
-  int64_t timestamp_ms = -1;                   // as the client set it
+  // The last value of each header name. A null value becomes an empty string.
+  std::map<std::string, std::string> headers;
+  int64_t timestamp_ms = -1;  // The timestamp that the client set.
   int16_t acks = 0;
-  int codec = 0;             // 0: not compressed
-  int64_t producer_id = -1;  // -1: not idempotent
+  int codec = 0;             // The batch's compression codec, or 0 without compression.
+  int64_t producer_id = -1;  // The producer's id, or -1 if it is not idempotent.
   int16_t producer_epoch = -1;
   int32_t sequence = -1;
-  std::string transactional_id;  // empty: it is in no transaction
-  int transaction = -1;          // in Model::transactions
+  std::string transactional_id;  // Empty if the record is in no transaction.
+  int transaction = -1;          // An index into Model::transactions, or -1.
   Fate fate = Fate::NotStored;
 
-  // A read_committed consumer can read it, or could until it was deleted or compacted.
+  // Returns whether a read_committed consumer can read the record, or could until it was deleted or
+  // compacted.
   bool is_committed() const { return fate >= Fate::Stored; }
 };
 
@@ -108,11 +116,13 @@ struct Record : Fact {
 struct Fetch : Fact {
   std::string topic;
   int32_t partition = 0;
-  int64_t offset = 0;    // asked for
-  int32_t replica = -1;  // -1: a consumer
+  int64_t offset = 0;    // The offset that the request asked for.
+  int32_t replica = -1;  // The id of the fetching replica, or -1 for a consumer.
   bool is_read_committed = false;
-  int64_t first = 0;  // it returned the offsets from `first` to before `next`
-  int64_t next = 0;   // of an answer above 8 KiB, at most: the evidence has only its beginning
+  int64_t first = 0;  // The response had the offsets in [first, next).
+  // For a response above 8 KiB, `next` is an upper bound, because the evidence has only the
+  // response's beginning.
+  int64_t next = 0;
   int64_t bytes = 0;
   int64_t high_watermark = -1;
   int32_t throttle_ms = 0;
@@ -126,15 +136,18 @@ struct Fetch : Fact {
 // One partition of an OffsetCommit or a TxnOffsetCommit.
 struct Commit : Fact {
   std::string group;
-  std::string member;  // empty: it came from outside the group, as a reset of offsets does
+  // The member id. It is empty for a commit from outside the group, such as a reset of offsets.
+  std::string member;
   std::string topic;
   int32_t partition = 0;
   int64_t offset = 0;
   bool has_metadata = false;
   std::string transactional_id;
   int16_t producer_epoch = -1;
-  int transaction = -1;  // in Model::transactions
-  Frame effective;       // its own frame, or that of its transaction's commit; 0: it has no effect
+  int transaction = -1;  // An index into Model::transactions, or -1.
+  // The request with which the commit took effect: its own, or its transaction's EndTxn. It is 0 if
+  // the commit has no effect.
+  Frame effective;
 };
 
 // --- transactions.cc
@@ -142,24 +155,21 @@ struct Commit : Fact {
 // An InitProducerId with a transactional id.
 struct ProducerInit : Fact {
   std::string transactional_id;
-  int32_t timeout_ms = 0;  // the broker aborts a transaction that stays open for longer
+  int32_t timeout_ms = 0;  // The broker aborts a transaction that stays open for longer than this.
 };
 
 struct Transaction {
-  enum class End : uint8_t {
-    Open,
-    Committed,
-    Aborted,
-    Fenced
-  };  // Fenced: InitProducerId aborted it
+  // Fenced means that an InitProducerId aborted the transaction.
+  enum class End : uint8_t { Open, Committed, Aborted, Fenced };
 
   std::string transactional_id;
   int16_t producer_epoch = -1;
-  Fact began;  // with its first record or offset
-  Fact ended;  // frame 0: it is open
+  Fact began;  // The request with the transaction's first record or offset.
+  // The request that ended the transaction. Its frame is 0 while the transaction is open.
+  Fact ended;
   End end = End::Open;
-  std::vector<size_t> records;  // in Model::records
-  std::vector<size_t> commits;  // in Model::commits
+  std::vector<size_t> records;  // Indexes into Model::records.
+  std::vector<size_t> commits;  // Indexes into Model::commits.
 };
 
 // An EndTxn that would commit, and that the fault `stall` keeps from the broker.
@@ -172,7 +182,7 @@ struct StalledCommit : Fact {
 struct Model : History {
   Client client = Client::Unknown;
   std::vector<Incarnation> incarnations;
-  std::vector<Fact> requests;  // one for each exchange
+  std::vector<Fact> requests;  // One fact for each of `exchanges`, in the same order.
   std::vector<Crash> crashes;
   std::map<std::string, Topic, std::less<>> topics;
   std::map<kafka::Uuid, std::string> topic_names;
@@ -185,40 +195,48 @@ struct Model : History {
   std::vector<Transaction> transactions;
 
   Fact fact_of(const Exchange& exchange) const { return requests.at(exchange.frame - 1); }
-  // A request has a topic's name or its id, depending on its version.
+  // Returns a topic's name. A request has either the name or the id, depending on its version.
   std::string topic_named(const std::string& name, const kafka::Uuid& id) const;
-  const Topic* topic(std::string_view name) const;  // null: it never existed
-  // The topic's own settings when the broker read that frame.
+  const Topic* topic(std::string_view name) const;  // Returns null if the topic never existed.
+  // Returns the topic's overridden settings at the time when the broker read that frame.
   std::map<std::string, std::string> config_of(std::string_view topic,
                                                uint64_t frame = UINT64_MAX) const;
-  // The same for a broker: "2", or "" for the default of all.
+  // Returns a broker's dynamic settings at that frame. `broker` is an id such as "2", or "" for the
+  // default of all brokers.
   std::map<std::string, std::string> config_of_broker(std::string_view broker,
                                                       uint64_t frame = UINT64_MAX) const;
-  // A service (run_data.h) has made it for itself.
+  // Returns whether a learner's service (run_data.h) has created the topic for its own use.
   bool is_own_topic(std::string_view name) const;
 
-  // The request at which that start of a program crashed, or else was first rejected; null: none.
+  // Returns the request at which that start of a program crashed, or else its first rejected
+  // request, or null.
   const Fact* fault_of(int incarnation) const;
-  Message fault_of_sender(const Fact& fact) const;  // its fault_line(); empty: none
+  // Describes fault_of() the fact's sender. The message is empty if the sender met no fault.
+  Message fault_of_sender(const Fact& fact) const;
 
-  // Of the learner's programs:
-  std::vector<Record> sent(std::string_view topic) const;    // every attempt
-  std::vector<Record> output(std::string_view topic) const;  // committed, by partition and offset
+  // The next four functions return only what the learner's programs did.
+  // Returns every attempt to send a record to the topic.
+  std::vector<Record> sent(std::string_view topic) const;
+  // Returns the committed records, ordered by partition and offset.
+  std::vector<Record> output(std::string_view topic) const;
   std::vector<Fetch> fetches_from(std::string_view topic) const;
-  std::vector<Commit> commits_for(std::string_view topic) const;  // also those without effect
+  // Returns the topic's offset commits, including those without effect.
+  std::vector<Commit> commits_for(std::string_view topic) const;
 
-  // As output(), with the grader's records.
+  // Returns the topic's committed records as output() does, but includes those of the grader.
   std::vector<Record> log(std::string_view topic) const;
-  // The commit that counts when the broker reads that frame; null: none.
+  // Returns the group's commit that is in effect when the broker reads that frame, or null.
   const Commit* committed(std::string_view group, std::string_view topic, int32_t partition,
                           uint64_t frame = UINT64_MAX) const;
 };
 
 Model model_of(History history);
 
-std::optional<StalledCommit> stalled_commit(const Model& model);  // the first
+// Returns the run's first StalledCommit, if there is one.
+std::optional<StalledCommit> stalled_commit(const Model& model);
 
-// Whether the broker had completed one step when the other arrived, or both are one transaction.
+// Returns whether the broker had completed `first` when `second` arrived, or both are in one
+// transaction. Each is a Record or a Commit.
 bool is_done_before(const Model& model, const auto& first, const auto& second) {
   if (first.transaction >= 0) {
     return first.transaction == second.transaction ||

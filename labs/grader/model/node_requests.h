@@ -9,15 +9,15 @@
 
 namespace kraftlab {
 
-// The node whose connections have exactly this client id in Apache Kafka: "2", "raft-client-2", or
-// one such as "broker-2-fetcher-0".
+// Returns the id of the node that uses this client id in Apache Kafka, such as node 2 for "2",
+// "raft-client-2" or "broker-2-fetcher-0".
 std::optional<int> node_with_client_id(std::string_view client_id);
 
-// For a request on a listener that is meant for nodes. A node sends a client's Describe request on
-// in an Envelope, so a bare one comes from a tool.
+// Returns whether a node sent this request, which arrived on a listener that is meant for nodes. A
+// node forwards a client's Describe request in an Envelope, so a bare one comes from a tool.
 bool is_nodes_request(const Exchange& exchange);
 
-// For a request on a listener that clients use, too: whether a follower has sent it.
+// Returns whether a follower sent this request, which arrived on a listener that clients use, too.
 bool is_replicas_request(const Exchange& exchange);
 
 }  // namespace kraftlab

@@ -10,11 +10,11 @@
 
 namespace kraftlab {
 
-// One partition in the answer to a ListOffsets request.
+// One partition in a ListOffsets response.
 struct OffsetLookup : Fact {
   std::string topic;
   int32_t partition = 0;
-  int64_t offset = -1;  // -1: none
+  int64_t offset = -1;  // The returned offset, or -1 if there is none.
   bool is_for_end = false;
   bool is_read_committed = false;
 };

@@ -14,8 +14,9 @@ void read_commits(Model& model);
 void read_transactions(Model& model);
 void read_removals(Model& model);
 
-// The answer for one partition among a response's topics, which need not be in the request's order.
-// `name_of` gives a topic's name, and `partitions` and `index` are members. Null if there is none.
+// Returns the result for one partition in a response's topics, or null. The topics need not be in
+// the request's order. `name_of` gives a topic's name, and `partitions` and `index` are pointers to
+// members.
 auto answer_in(const auto& topics, auto name_of, auto partitions, auto index,
                const std::string& topic, int32_t partition)
     -> decltype((topics.front().*partitions).data()) {

@@ -1,4 +1,4 @@
-// Which program made a request. Its process decides (programs.cc), and otherwise its client id.
+// Finds the program that made a request: by its process (programs.cc), or else by its client id.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 
 namespace kraftlab {
 
-// Whether a client has the act's $CLIENT_ID. A framework may append to it: Spring calls the consumer
-// of packer-1 "packer-1-0".
+// Returns whether the client id is the $CLIENT_ID of this program's environment. A framework may
+// append to it: Spring calls the consumer of packer-1 "packer-1-0".
 bool is_client_of(const Environment& act, std::string_view client_id);
 
 // The $CLIENT_ID of the program that made the request. If that is not known, the request's client id.

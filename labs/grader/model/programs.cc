@@ -1,4 +1,4 @@
-// The model's programs: when each ran, whose each connection is, and where it crashed.
+// Reads the model's programs: when each ran, which connections it opened, and where it crashed.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -22,7 +22,7 @@ void read_incarnations(Model& model) {
       model.incarnations.push_back({state->program, state->process, event.time_us});
     }
     for (Incarnation& one : model.incarnations) {
-      // The earliest releases recorded no process.
+      // Evidence of the earliest releases has no process id, so 0 matches any process.
       if (state != nullptr && one.program == state->program && one.ended_us == INT64_MAX &&
           (state->process == 0 || state->process == one.process)) {
         one.is = state->is;
@@ -47,8 +47,9 @@ bool is_between_nodes(const Model& model, const Exchange& exchange) {
   return model.run.lab.empty() && is_replicas_request(exchange);
 }
 
-// The grader's processes are those that prepared the run. A busy broker may have identified neither
-// them nor this one: then nothing speaks against the client id.
+// Returns whether the process may be the grader's, which sent the requests before the first program
+// started. A busy broker may have failed to identify this process or the grader's. Then the result
+// is true, and the client id decides.
 bool may_be_graders_process(const Model& model, const kafka::evidence::PeerProcess& process) {
   if (process.id == 0 || !model.run.nodes.empty() || model.incarnations.empty()) {
     return true;
@@ -66,7 +67,8 @@ bool may_be_graders_process(const Model& model, const kafka::evidence::PeerProce
   return !knows_one;
 }
 
-// By a connection's first request. The process group decides where the broker could see it.
+// Returns who opened a connection, and the index of its incarnation or -1, judging by the
+// connection's first request. The sender's process group is used first, where it is known.
 std::pair<Sender, int> sender_of(const Model& model, const Exchange& first) {
   const std::string client_id = first.header.client_id.value_or("");
   std::vector<int> running;
@@ -90,7 +92,8 @@ std::pair<Sender, int> sender_of(const Model& model, const Exchange& first) {
   const bool is_graders_id =
       client_id == grader_client_id || client_id == kafka::evidence::registry_client_id;
   if (is_setup || (is_graders_id && may_be_graders_process(model, first.process)) ||
-      (client_id == "console-producer" && is_between_acts)) {  // lab 06 of earlier releases
+      // In earlier releases, the grader of lab 06 wrote between programs with this client id.
+      (client_id == "console-producer" && is_between_acts)) {
     return {Sender::Grader, -1};
   }
   const std::vector<int>& possible = named.empty() ? running : named;
@@ -121,7 +124,8 @@ Fact request_fact(const Model& model, const Exchange& exchange, std::pair<Sender
       .is_rejected = fault.is(FaultAction::Reject)};
 }
 
-// The program's files say it, even if it never connects. Else it is the last that named itself.
+// Returns the client library that the program's files show, which works even if it never connects.
+// Otherwise returns the last library that named itself in ApiVersions.
 Client client_used(const Model& model) {
   Client client = client_named(model.end ? model.end->client : "");
   if (client != Client::Unknown) {
@@ -155,7 +159,8 @@ void read_programs(Model& model) {
   std::map<uint64_t, std::pair<Sender, int>> senders;
   const std::vector<std::string>& planned = model.run.faults;
   for (const Exchange& exchange : model.exchanges) {
-    // A connection begins with ApiVersions, which does not show yet that a client is no node.
+    // A connection that seemed to be a node's is examined again at each request, because its first
+    // request, ApiVersions, does not tell a node from a tool.
     const auto known = senders.find(exchange.connection);
     if (exchange.sequence == 0 || known == senders.end() ||
         (known->second.first == Sender::Node && !is_between_nodes(model, exchange))) {

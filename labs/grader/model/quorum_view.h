@@ -10,27 +10,27 @@
 
 namespace kraftlab {
 
-// A controller tells another one that it leads (BeginQuorumEpoch).
+// A BeginQuorumEpoch request, with which a controller announces that it leads an epoch.
 struct QuorumEpoch : Fact {
   int leader = 0;
   int32_t epoch = 0;
 };
 
-// The first such request of each epoch.
+// Returns the first BeginQuorumEpoch request of each epoch.
 std::vector<QuorumEpoch> quorum_epochs(const Model& model);
 
-// The last one that had begun by then; leader 0 if none had.
+// Returns the last epoch that had begun by that time. Its leader is 0 if none had.
 QuorumEpoch quorum_epoch_at(const Model& model, int64_t time_us);
 
-// The broker has fetched metadata from this epoch's leader.
+// Returns whether the broker has fetched metadata from this epoch's leader.
 bool broker_follows(const Model& model, int broker, const QuorumEpoch& epoch);
 
-// In that time an election began, or the broker lost the leader.
+// Returns whether an election began, or the broker lost the quorum's leader, between the two times.
 bool quorum_was_interrupted(const Model& model, int broker, int64_t from_us, int64_t to_us);
 
-// A program's DescribeQuorum.
+// A DescribeQuorum request of a learner's program.
 struct QuorumLookup : Fact {
-  int leader = -1;  // -1: it got an error, or no answer
+  int leader = -1;  // The leader in the response, or -1 if the request got an error or no response.
 };
 std::vector<QuorumLookup> quorum_lookups(const Model& model);
 

@@ -1,7 +1,7 @@
-// The model's records: where the broker appended each, and what became of it.
+// Reads the model's records: where the broker appended each, and what became of it.
 //
-// An answer names the offset. Without one (acks=0, a client that died, a timeout after the append),
-// a batch is at the log end if the broker's next report of that log includes it.
+// A Produce response names the offset. Without one (acks=0, a client that died, a timeout after the
+// append), a batch is at the log end if the broker's next report of that log includes it.
 #include <algorithm>
 #include <span>
 #include <tuple>
@@ -21,7 +21,8 @@ std::optional<std::string> text_or_null(const std::optional<std::span<const uint
   return bytes ? std::optional(std::string(bytes->begin(), bytes->end())) : std::nullopt;
 }
 
-// What cannot be read ends the walk: the broker has refused it.
+// Returns the records of the batches, each based on a copy of `record`. Data that cannot be decoded
+// is left out without an error, because the broker has refused it.
 std::vector<Record> records_in(std::span<const uint8_t> bytes, Record record) {
   std::vector<Record> records;
   std::ignore = kafka::for_each_batch(bytes, [&](const kafka::BatchView& batch) {
@@ -54,7 +55,7 @@ bool may_be_appended(const Record& record) {
           error == kafka::ErrorCode::NotEnoughReplicasAfterAppend);
 }
 
-// Follows one partition through the frames.
+// Reconstructs one partition's log from the Produce requests, in their order.
 class LogFollower {
  public:
   LogFollower(Model& model, const kafka::TopicPartition& partition) : model_(model) {
@@ -73,7 +74,8 @@ class LogFollower {
         takeovers.push_back(&event);
       }
     }
-    // A node may report the last records that it has copied just after its new role.
+    // A new leader may report its last replicated records just after it reports its new role. So
+    // its log end is read only after all reports have been collected.
     for (const Event* event : takeovers) {
       const auto& reports = reports_[event->node];
       const auto later = reports.upper_bound(event->after_frame);
@@ -82,7 +84,7 @@ class LogFollower {
     }
   }
 
-  // `base_offset` is that of the answer.
+  // Adds a batch to the model. `base_offset` comes from the Produce response.
   void append(std::vector<Record> batch, int64_t base_offset) {
     const Record& first = batch.front();
     int64_t offset = first.error == 0         ? base_offset
@@ -98,7 +100,7 @@ class LogFollower {
   }
 
  private:
-  // The offsets that a node has cut off, or that it lacked when it took over.
+  // A range of offsets that a node has truncated, or that it lacked when it became the leader.
   struct Loss {
     int node = 0;
     bool is_takeover = false;
@@ -121,7 +123,8 @@ class LogFollower {
       }
     }
     auto [frame, end] = ends_[first.node];
-    if (!model_.run.engine.empty()) {  // Apache Kafka reports nothing
+    // Apache Kafka does not report its log ends, so assume that the batch was appended.
+    if (!model_.run.engine.empty()) {
       return model_.topic(first.topic) != nullptr ? end : -1;
     }
     const auto& reports = reports_[first.node];
@@ -132,7 +135,8 @@ class LogFollower {
     return next != reports.end() && next->second - count >= end ? end : -1;
   }
 
-  // Its node has cut it off, or will when it restarts, because another node took over without it.
+  // Returns whether the record's node has truncated it, or will when it restarts, because another
+  // node became the leader without it.
   bool was_truncated(const Record& record) const {
     return std::ranges::any_of(losses_, [&](const auto& reported) {
       const auto& [loss, after_frame] = reported;
@@ -160,10 +164,12 @@ class LogFollower {
   }
 
   Model& model_;
-  std::map<int, std::map<uint64_t, int64_t>> reports_;  // by node: the log end after a frame
-  std::map<int, std::pair<uint64_t, int64_t>> ends_;    // by node: the last append, and its end
-  std::map<Loss, uint64_t> losses_;                     // the frame before its last report
-  std::map<int64_t, size_t> places_;                    // by offset: the record in the model
+  // For each node, the log end offset that it reported after each frame.
+  std::map<int, std::map<uint64_t, int64_t>> reports_;
+  // For each node, the frame of its last append and the log end offset after it.
+  std::map<int, std::pair<uint64_t, int64_t>> ends_;
+  std::map<Loss, uint64_t> losses_;   // For each loss, the last frame before its latest report.
+  std::map<int64_t, size_t> places_;  // For each offset, the index of its record in Model::records.
 };
 
 }  // namespace
@@ -186,7 +192,8 @@ void read_records(Model& model) {
                       &Response::TopicProduceResponse::partition_responses,
                       &Response::PartitionProduceResponse::index, like.topic, data.index);
         like.error = answer != nullptr ? answer->error_code : no_answer;
-        if (exchange.fault.plan().is_in_one_partition()) {  // the other batches are handled
+        // This fault fails only one partition, and the broker handles the request's other batches.
+        if (exchange.fault.plan().is_in_one_partition()) {
           like.is_dropped = like.is_rejected = like.error > 0;
         }
         like.acks = request.acks;
@@ -214,7 +221,8 @@ void read_removals(Model& model) {
       deleted_at[change.topic] = change.frame;
     }
   }
-  std::map<std::pair<const LogState*, std::string>, Record*> newest;  // that the cleaner has passed
+  // For each log and key, the newest record so far that the log cleaner has processed.
+  std::map<std::pair<const LogState*, std::string>, Record*> newest;
   for (Record& record : model.records) {
     const LogState& log = logs[{record.topic, record.partition}];
     if (record.fate != Fate::Stored) {

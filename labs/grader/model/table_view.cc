@@ -32,7 +32,8 @@ std::optional<TableSnapshot> table_in_json(std::string_view text) {
   return table;
 }
 
-// This format has no column names, and only these tables were recorded in it.
+// Parses the format of version 1 of lab 16, such as "invoices: kfmwqzr|17". It has no column names,
+// and only the tables below were recorded in it.
 std::optional<TableSnapshot> table_in_words(const std::string& text) {
   static const std::map<std::string, std::vector<std::string>> columns = {
       {"orders", {"id"}},
@@ -55,7 +56,8 @@ std::optional<TableSnapshot> table_in_words(const std::string& text) {
   return table;
 }
 
-// Rules ask many times a second, so a deed that lacks the name is not parsed.
+// Returns the deed's snapshot if it is of this table. Rules call this many times a second, so a
+// deed whose text lacks the name is not parsed.
 std::optional<TableSnapshot> snapshot_named(const Deed& deed, std::string_view name) {
   auto table = deed.text.contains(name) ? table_snapshot_in(deed) : std::nullopt;
   return table && table->name == name ? std::move(table) : std::nullopt;

@@ -16,20 +16,20 @@
 namespace kraftlab {
 
 struct TableSnapshot {
-  using Row =
-      std::vector<std::string>;  // one value for each column; a boolean is "true" or "false"
+  // A row has one value for each column. A boolean is "true" or "false".
+  using Row = std::vector<std::string>;
 
   std::string name;
   std::vector<std::string> columns;
   std::vector<Row> rows;
-  int64_t time_us = 0;  // when the grader saw it
+  int64_t time_us = 0;  // When the grader read the table.
   uint64_t after_frame = 0;
 };
 
-// nullopt: the deed is about something else.
+// Returns nullopt if the deed does not record a table.
 std::optional<TableSnapshot> table_snapshot_in(const Deed& deed);
 
-// Oldest first; without a name, of all tables.
+// Returns a table's snapshots, oldest first. An empty name selects all tables.
 std::vector<TableSnapshot> table_snapshots(const History& history, std::string_view name = {});
 
 // The newest snapshot of a table. It has no rows if the grader has recorded none.

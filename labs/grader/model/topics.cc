@@ -1,5 +1,6 @@
-// The model's topics. kraftlab's broker reports each partition that it opens, so nothing depends on
-// what a client happened to ask. The answers to Metadata tell the same of Apache Kafka.
+// Reads the model's topics. kraftlab's broker reports each partition that it opens, so nothing
+// depends on what a client happened to ask. With Apache Kafka, Metadata responses provide the same
+// facts.
 #include <algorithm>
 #include <variant>
 

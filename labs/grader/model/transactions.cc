@@ -1,5 +1,6 @@
-// The model's transactions. One begins with its first record or offset: with transaction version 2,
-// a client sends no AddPartitionsToTxn. EndTxn ends it, or the next InitProducerId with its id.
+// Reads the model's transactions. A transaction begins with its first record or offset, because
+// with transaction version 2 a client sends no AddPartitionsToTxn. It ends with EndTxn, or with the
+// next InitProducerId for its transactional id.
 #include "labs/grader/model/parts.h"
 #include "protocol/api/22_init_producer_id.h"
 #include "protocol/api/26_end_txn.h"
@@ -57,7 +58,7 @@ class TransactionReader {
     ProducerInit init{model_.fact_of(exchange), *request->transactional_id,
                       request->transaction_timeout_ms};
     init.error = response ? response->error_code : no_answer;
-    // The coordinator asks the client to try again while it aborts.
+    // CONCURRENT_TRANSACTIONS also means that the coordinator aborts the open transaction.
     if (init.error == 0 ||
         init.error == static_cast<int16_t>(kafka::ErrorCode::ConcurrentTransactions)) {
       finish(init.transactional_id, init, Transaction::End::Fenced);
@@ -99,8 +100,9 @@ class TransactionReader {
   }
 
   Model& model_;
-  std::map<std::string, size_t> open_;  // by transactional id
-  size_t record_ = 0;                   // the next of each in the model
+  // For each transactional id, the index of its open transaction in Model::transactions.
+  std::map<std::string, size_t> open_;
+  size_t record_ = 0;  // The indexes of the next unread record and commit in the model.
   size_t commit_ = 0;
 };
 
