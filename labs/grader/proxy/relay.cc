@@ -24,10 +24,12 @@ namespace kraftlab {
 namespace {
 
 constexpr int64_t login_ms_max = 10'000;
-constexpr int64_t no_deadline = INT64_MAX;  // the client decides how long it waits
+// The relay has no timeout of its own: the client decides how long it waits.
+constexpr int64_t no_deadline = INT64_MAX;
 
-// With the versions that every broker since 1.0 knows. BrokerLink would ask ApiVersions first,
-// which a broker allows only once before a login, and the client has asked it.
+// Sends one login request and returns its response, in a version that every broker since 1.0 knows.
+// BrokerLink is not used because it would send ApiVersions first. A broker allows that only once
+// before a login, and the client has already sent it.
 template <class Response, class Request>
 kafka::Result<Response> ask_for_login(kafka::ClientConnection& broker, const Request& request,
                                       int16_t version) {
@@ -57,7 +59,7 @@ kafka::Result<> log_in_for_client(kafka::ClientConnection& broker, const kafka::
   return kafka::authenticate(login, broker.address().host, exchange);
 }
 
-// These return false when the Upstream has closed its end.
+// read_from_upstream() and write_to_upstream() return false when the Upstream has closed its end.
 bool read_from_upstream(int fd, std::span<uint8_t> bytes) {
   while (!bytes.empty()) {
     const ssize_t count = ::recv(fd, bytes.data(), bytes.size(), 0);
@@ -86,7 +88,8 @@ bool write_to_upstream(int fd, std::span<const uint8_t> answer) {
   return true;
 }
 
-// With its size, which the proxy's Server has checked.
+// Reads the next request, including its size prefix. The proxy's Server has already checked that
+// size.
 std::optional<kafka::Bytes> next_relayed_frame(int fd) {
   kafka::Bytes frame(kafka::frame_size_bytes);
   if (!read_from_upstream(fd, frame)) {
@@ -99,7 +102,8 @@ std::optional<kafka::Bytes> next_relayed_frame(int fd) {
   return frame;
 }
 
-// One request at a time, as a broker handles them: so neither side can block the other's writing.
+// Forwards one request at a time, as a broker handles them, so that neither side can block the
+// other's writes.
 kafka::Result<> run_relay(int fd, const kafka::HostPort& address,
                           const kafka::NetworkConfig& security) {
   auto broker = TRY(kafka::ClientConnection::open(address, security,

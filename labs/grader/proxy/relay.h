@@ -14,10 +14,11 @@
 
 namespace kraftlab {
 
-// Null: plaintext.
+// The TLS and SASL settings for connections to the broker, or null for plaintext.
 using ClientSecurity = std::shared_ptr<const kafka::NetworkConfig>;
 
-// Returns the Upstream's socket. When that closes, the thread passes on what is left, and ends.
+// Starts the relay's thread, and returns the Upstream's end of the socket pair. When that end
+// closes, the thread forwards the remaining requests, and exits.
 kafka::Result<int> start_relay(kafka::HostPort broker, ClientSecurity security);
 
 }  // namespace kraftlab

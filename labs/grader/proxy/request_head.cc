@@ -7,7 +7,8 @@
 namespace kraftlab {
 namespace {
 
-// Reads only as far as `acks`, because a newer version may have changed the fields after it.
+// Returns whether a Produce request has acks=0. Reads only as far as `acks`, because a newer
+// version may have changed the fields after it.
 bool asks_for_no_acks(std::span<const uint8_t> frame) {
   constexpr int16_t transactional_id_since = 3;
   const auto request = kafka::decode_request_frame(frame);

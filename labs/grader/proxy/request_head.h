@@ -17,7 +17,8 @@ struct RequestHead {
   bool has_response = true;  // A Produce with acks=0 has no response.
 };
 
-// `frame` is without its size. Fails only if it is too short to be a request.
+// Decodes the start of a request. `frame` excludes the size prefix. Fails only if the frame is too
+// short to be a request.
 kafka::Result<RequestHead> read_request_head(std::span<const uint8_t> frame);
 
 // True if protocol/api/ has no description of this API, or only of its earlier versions.
