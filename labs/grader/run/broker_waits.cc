@@ -11,7 +11,7 @@
 namespace kraftlab {
 namespace {
 
-// Returns whether that start has got a planned error between the two frames.
+// Returns whether that start of a program got a planned error between the two frames.
 bool has_planned_error(const Model& model, int incarnation, uint64_t after, uint64_t before) {
   return std::ranges::any_of(model.requests, [&](const Fact& request) {
     return request.incarnation == incarnation && after < request.frame && request.frame < before &&
@@ -20,11 +20,12 @@ bool has_planned_error(const Model& model, int incarnation, uint64_t after, uint
 }
 
 int64_t sessions_end_us(const Model& model) {
-  std::map<int, const Incarnation*> latest;  // by program
+  std::map<int, const Incarnation*> latest;  // The latest start of each program.
   for (const Incarnation& incarnation : model.incarnations) {
     latest[incarnation.program] = &incarnation;
   }
-  // Once a node is lost, nobody ends a dead service's session for it (program_host.h).
+  // After a node is cut off, the grader no longer expires a dead service's session early
+  // (program_host.h).
   const int64_t cut_us =
       model.run.services.empty() ? INT64_MAX : deed_time_us<action::CutNode>(model);
   int64_t end_us = 0;

@@ -13,16 +13,17 @@ bool begins_with_any(std::string_view text, std::initializer_list<std::string_vi
   return std::ranges::any_of(starts, [&](std::string_view one) { return text.starts_with(one); });
 }
 
-// It belongs to the line before it.
+// Returns whether the line continues the report of the line before it.
 bool is_detail(std::string_view line) {
   return begins_with_any(line, {" ", "\t", "\n", "DETAIL:", "HINT:", "CONTEXT:", "Caused by: ",
                                 "The above exception was", "During handling of the above"});
 }
 
-// The last line of a report that has this text.
+// Returns the last line of the report that contains `text`.
 std::string_view line_with(std::string_view report, std::string_view text) {
   const size_t at = report.rfind(text);
-  const size_t begin = report.rfind('\n', at) + 1;  // npos + 1 is 0
+  // Without an earlier newline, npos + 1 wraps to 0.
+  const size_t begin = report.rfind('\n', at) + 1;
   return report.substr(begin, report.find('\n', at) - begin);
 }
 
@@ -64,12 +65,13 @@ void ErrorFolder::end_report(std::string& shown) {
   if (report.empty()) {
     return;
   }
-  // The grader writes to the same stream, and names the errors that it plans.
+  // The grader's own lines are always shown. They share this stream, and name the planned errors.
   if (begins_with_any(report, {"lab: ", "kraftlab: "})) {
     shown += report;
     return;
   }
-  // A traceback quotes the program's source, which may name the error that it handles.
+  // Only a traceback's last line is searched, because the others quote the program's source, which
+  // may name an error that it handles.
   const std::string_view error =
       is_traceback ? std::string_view(report).substr(report.rfind('\n', report.size() - 2) + 1)
                    : std::string_view(report);

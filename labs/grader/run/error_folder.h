@@ -16,12 +16,12 @@ namespace kraftlab {
 
 class ErrorFolder {
  public:
-  // FirstLine: of the first report of each kind, the line that names the error stays.
+  // With FirstLine, the first report of each kind of error keeps the line that names the error.
   enum class Keep : uint8_t { Nothing, FirstLine };
   ErrorFolder(PlannedErrors planned, Keep keep) : planned_(std::move(planned)), keep_(keep) {}
 
-  // What to show now. It holds back an unfinished line or traceback, until more bytes come or until
-  // it gets none, which means a pause.
+  // Takes the program's next output, and returns the text to show now. An unfinished line or
+  // traceback is held back until more bytes come. Empty `bytes` signal a pause, and release it.
   std::string pass(std::string_view bytes);
 
   [[nodiscard]] size_t folded_lines() const { return folded_lines_; }
@@ -35,7 +35,7 @@ class ErrorFolder {
   std::string unfinished_line_;
   std::string report_;
   bool is_in_traceback_ = false;
-  bool follows_planned_ = false;  // the last report was folded
+  bool follows_planned_ = false;  // Whether the previous report was hidden as a planned error.
   std::set<std::string_view> seen_;
   size_t folded_lines_ = 0;
 };

@@ -13,17 +13,20 @@
 
 namespace kraftlab {
 
-struct CrewPlan;  // crew.h
-struct RunPlan;   // run.h
+struct CrewPlan;  // Defined in crew.h.
+struct RunPlan;   // Defined in run.h.
 
-// What fixtures know of their run. It outlives them.
+// What a fixture knows about its run. This object outlives the fixtures.
 struct FixtureRun {
   const RunPlan& plan;
   const RunData& data;
   std::filesystem::path folder;
-  std::string bootstrap = {};                            // from start() on
-  Process* broker = nullptr;                             // likewise, if there is only one
-  std::function<bool()> is_whole = [] { return true; };  // no node was cut off or killed
+  // The brokers' addresses. They are set before RunFixture::start() is called.
+  std::string bootstrap = {};
+  // The broker's process in a run with a single broker. It is set before RunFixture::start().
+  Process* broker = nullptr;
+  // Returns true while no node has been cut off or killed.
+  std::function<bool()> is_whole = [] { return true; };
 };
 
 class RunFixture {
@@ -31,21 +34,24 @@ class RunFixture {
   explicit RunFixture(const FixtureRun& run) : run_(run) {}
   virtual ~RunFixture() = default;
 
-  // Before the broker starts. Returns the properties of its listeners; empty: the usual ones.
+  // Called before the broker starts. Returns the broker's listener properties, or an empty string
+  // for the usual listeners.
   virtual Result<std::string> listen(uint16_t /*port*/, uint16_t /*controller_port*/) { return ""; }
-  // Once the broker runs. True: it has created the run's topics in the grader's place.
+  // Called once the broker runs. Returns true if the fixture has created the run's topics, so that
+  // the grader need not.
   virtual Result<bool> create_topics() { return false; }
-  // Before the first program starts. It may change what the programs get.
+  // Called before the first program starts. It may change the programs' environment and data.
   virtual Result<> start(CrewPlan& /*crew*/, RunData& /*data*/) { return {}; }
-  // Before each look at the evidence, to which it may add.
+  // Called before each reading of the evidence. The fixture may add to the evidence.
   virtual Result<> poll() { return {}; }
-  // Between two acts that run in turn.
+  // Called between two programs that run one after the other.
   virtual Result<> before_act(size_t /*act*/) { return {}; }
-  // After a crash or an error has ended the program of that act.
+  // Called before a program is restarted after a crash or an error.
   virtual Result<> before_restart(size_t /*act*/) { return {}; }
-  // True: the action was for this fixture.
+  // Carries out the action and returns true, or returns false if the action is not for this
+  // fixture.
   virtual Result<bool> carry_out(const Action& /*due*/) { return false; }
-  // No program runs any more.
+  // Called when no program runs any more.
   virtual Result<> finish() { return {}; }
 
  protected:

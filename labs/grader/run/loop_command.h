@@ -18,18 +18,19 @@ struct LoopPlan {
   bool is_trial = false;  // A trial has no faults, and no rule ends it.
   std::function<std::vector<Action>(const Model&)> cue = nullptr;
   int time_limit_s = 60;
-  int idle_limit_s = 0;       // With 0, only the time limit stops an idle program.
-  int64_t run_ahead_ms = 50;  // A program lives so long after its request was lost.
+  int idle_limit_s = 0;  // With 0, only the time limit stops an idle program.
+  // How long a program keeps running between a lost request and its planned crash.
+  int64_t run_ahead_ms = 50;
 };
 
-// The shell (crew.cc) carries out the commands in their order. Starts are numbered from 0, in the
-// order of their Launch commands.
+// A command from the run loop to crew.cc, which carries out the commands in order. `start` numbers
+// the processes from 0, in the order of their Launch commands.
 struct LoopCommand {
   enum class Kind : uint8_t {
     PrepareAct,      // The fixtures get ready for `act`, which runs in turn.
     PrepareRestart,  // The fixtures clean up after the last start of `act`.
-    Launch,          // The shell starts `act`, and reports its process.
-    Kill,            // These four signal the processes of `start`.
+    Launch,          // crew.cc starts the program `act`, and reports its process id.
+    Kill,            // Kill, KillLeftovers, Suspend and Resume signal the processes of `start`.
     KillLeftovers,
     Suspend,
     Resume,

@@ -30,8 +30,8 @@ Result<> NodeKeeper::record_survey() {
   return add_deed(folder_, replicas);
 }
 
-// An order for a node that is in that state already does nothing. The last survey lets every broker
-// learn of the change before the program can ask one.
+// Stops or restarts a node at a program's request, unless the node is already in that state. The
+// final survey() waits until every broker knows of the change, before the program can ask one.
 Result<> NodeKeeper::serve(const action::ServeOrder& order) {
   const Action due = parse_action(order.action);
   const auto* stop = std::get_if<action::StopNode>(&due);
@@ -75,7 +75,8 @@ Result<> NodeKeeper::carry_out(const Action& due) {
     return add_deed(folder_, due);
   }
   is_whole_ = is_whole_ && !is_one_of<action::KillNode, action::CutNode>(due);
-  if (is_one_of<action::KillNode>(due)) {  // the others may elect a leader before obey() returns
+  // A kill is recorded first, because the other nodes may elect a leader before obey() returns.
+  if (is_one_of<action::KillNode>(due)) {
     TRY(add_deed(folder_, due));
     return cluster_.obey(to_text(due));
   }

@@ -15,7 +15,7 @@ class NodeKeeper {
       : cluster_(cluster), data_(data), folder_(std::move(folder)) {}
 
   Result<> carry_out(const Action& due);
-  // No node was cut off or killed.
+  // Returns true while no node has been cut off or killed.
   [[nodiscard]] bool is_whole() const { return is_whole_; }
 
  private:

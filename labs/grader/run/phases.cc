@@ -10,11 +10,15 @@
 namespace kraftlab {
 namespace {
 
-constexpr int64_t pass_margin_ms = 200;  // for a surplus record
+// How long a passing run goes on, in case the program still writes a surplus record.
+constexpr int64_t pass_margin_ms = 200;
 constexpr int64_t fail_margin_ms = 400;
-constexpr int64_t at_end_idle_ms = 15'000;  // for a consumer at the log's end to go back
-constexpr int64_t own_end_ms_max = 2000;    // to print the error that explains a failure
-constexpr int64_t quiet_ms_min = 1000;  // before that, a program is not taken to wait for anything
+// The idle limit for a consumer that waits at the log's end, and may still seek back.
+constexpr int64_t at_end_idle_ms = 15'000;
+// How long a failed program may go on, so that it can print the error that explains the failure.
+constexpr int64_t own_end_ms_max = 2000;
+// A program must be idle for this long before it counts as waiting for a broker's timeout.
+constexpr int64_t quiet_ms_min = 1000;
 
 }  // namespace
 
@@ -39,7 +43,8 @@ Phases::Next Phases::decide(const Model& model, const Standing& standing, const 
   if (probe_after_idle_ms && times.idle_ms >= std::max(*probe_after_idle_ms, pass_margin_ms)) {
     return Next::Probe;
   }
-  // A listener never exits. Any timer of its own has fired by then, and could have spoiled the pass.
+  // Stop a passing program that never exits, such as a Spring listener. After hold_ms, its own
+  // timers have fired, and have had their chance to spoil the pass.
   if (now == Outcome::Pass && !awaits_probe_ && std::min(steady_ms, times.idle_ms) >= hold_ms) {
     return Next::StopIdle;
   }

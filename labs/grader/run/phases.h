@@ -19,27 +19,30 @@ class Phases {
   struct Times {
     int64_t wall_us = 0;
     int64_t run_ms = 0;
-    int64_t idle_ms = 0;  // run_monitor.h
+    int64_t idle_ms = 0;  // How long the programs have made no progress (run_monitor.h).
   };
 
-  // `programs_exit` by themselves when their work is done. An idle limit of 0 means none.
+  // `programs_exit` is true if the programs exit by themselves when their work is done. An idle
+  // limit of 0 means no limit.
   Phases(bool programs_exit, int64_t idle_limit_ms, int64_t time_limit_ms)
       : programs_exit_(programs_exit),
         idle_limit_ms_(idle_limit_ms),
         time_limit_ms_(time_limit_ms) {}
 
-  // Nodes, tables and files are read in turn, so with several sources a look may see an effect without
-  // its cause.
+  // Returns what the run does next. `has_several_sources` means that the evidence comes from
+  // several nodes, tables or files. They are read one after the other, so the model may show an
+  // effect without its cause, and a failure must last for a while before it counts.
   Next decide(const Model& model, const Standing& standing, const Times& times,
               bool has_several_sources);
 
-  // These four are as of the last decision.
+  // The following accessors return the state after the last call of decide().
   [[nodiscard]] Outcome outcome() const { return outcome_; }
   [[nodiscard]] bool awaits_probe() const { return awaits_probe_; }
-  // Only the margin for a surplus record is left before the next round.
+  // Returns whether the error probe's next round begins after only a short wait for surplus
+  // records.
   [[nodiscard]] bool is_probe_due() const { return is_probe_due_; }
-  // The programs are quiet, and may be waiting for a timeout (broker_waits.h). The idle limit begins
-  // anew after that.
+  // Returns whether the programs are quiet, and may be waiting for a broker's timeout
+  // (broker_waits.h). The idle limit starts again after that timeout.
   [[nodiscard]] bool waits_for_broker() const { return waits_for_broker_; }
 
  private:

@@ -26,8 +26,8 @@ bool has_any(std::string_view line, std::initializer_list<std::string_view> word
   return std::ranges::any_of(words, [&](std::string_view word) { return line.contains(word); });
 }
 
-// The path at the end of the text. A frame of Java has only a file's name, after its package:
-// "at shop.App.main(App.java" gives "shop/App.java".
+// Returns the file path at the end of the text. A Java stack frame has only a file name, so its
+// package supplies the folders: "at shop.App.main(App.java" gives "shop/App.java".
 std::string path_at_end_of(std::string_view text) {
   static const RE2 java_frame(R"(([\w.]*\.)?[\w$]+\.[\w$<>]+\(([^()/]+)$)");
   std::string package;
@@ -39,7 +39,8 @@ std::string path_at_end_of(std::string_view text) {
   return std::string(path.substr(path.starts_with("./") ? 2 : 0));
 }
 
-// How many characters of the file's path the end of the text shows; 0: it names another file.
+// Returns how many characters of the path `file` the end of the text shows, or 0 if the text names
+// another file.
 size_t shown_length_of(std::string_view file, std::string_view text) {
   if (text.contains("/site-packages/") || text.contains("/dist-packages/")) {
     return 0;
@@ -52,13 +53,15 @@ size_t shown_length_of(std::string_view file, std::string_view text) {
   return file == path || file.ends_with("/" + path) ? path.size() : 0;
 }
 
-// Takes what follows a file's name, and returns its line's number and the remaining text.
+// Parses the text after a file name, such as ":12: error". Returns the line number and the
+// remaining text.
 std::optional<ProgramError> line_number_in(std::string_view after_name) {
   for (const std::string_view separator : {":", ": ", ": line ", "\", line ", ":["}) {
     std::string_view rest = after_name.substr(std::min(separator.size(), after_name.size()));
     if (int number = 0; after_name.starts_with(separator) &&
                         std::from_chars(rest.begin(), rest.end(), number).ec == std::errc()) {
-      const char* place = separator == ":[" ? "0123456789,]" : "0123456789:";  // Maven's is [12,5]
+      // Maven writes the line and column as [12,5].
+      const char* place = separator == ":[" ? "0123456789,]" : "0123456789:";
       rest.remove_prefix(std::min(rest.find_first_not_of(place), rest.size()));
       return ProgramError{.text = std::string(kafka::trim(rest)), .line = number};
     }
@@ -66,8 +69,8 @@ std::optional<ProgramError> line_number_in(std::string_view after_name) {
   return std::nullopt;
 }
 
-// The place that a line names, with the rest of the line as its text. Of several files with one
-// name, it is the file of whose path the line shows most.
+// Returns the file and line number that an output line names, with the rest of the line as the
+// text. Among files with the same name, the longest matching path wins.
 std::optional<ProgramError> place_named_in(std::string_view line,
                                            const std::vector<std::string>& files) {
   std::optional<ProgramError> best;
@@ -136,7 +139,7 @@ std::optional<ProgramError> error_with_place(OutputLines lines,
     return error;
   }
   const RE2 names_error(R"(^(Exception in |panic: |crash: |blocked: |  what\(\):))");
-  std::string thrown;  // Java, Go and C++ name the error above the calls
+  std::string thrown;  // The latest error message. Java, Go and C++ print it above the stack trace.
   for (size_t at = 0; at < lines.size(); ++at) {
     const std::string& line = lines[at];
     const bool explains_abort = thrown.starts_with("what():") && line.starts_with("crash: ");
@@ -144,7 +147,8 @@ std::optional<ProgramError> error_with_place(OutputLines lines,
       thrown = kafka::trim(line);
     }
     auto error = place_named_in(line, files);
-    if (!error || error->file.ends_with(".py")) {  // without a traceback, that is a line of a log
+    // Outside a traceback, a line that names a Python file is only a log message.
+    if (!error || error->file.ends_with(".py")) {
       continue;
     }
     if (is_indented(line) && !thrown.empty()) {
@@ -178,12 +182,13 @@ ProgramError error_without_place(std::vector<std::string> lines) {
   if (named != lines.end()) {
     return {.text = *named, .is_of_syntax = named->contains("undefined reference")};
   }
-  return {.text =
-              lines.size() == 1 ? lines.front() : ""};  // otherwise the learner reads the output
+  // Of several lines, none is picked as the error, and the learner must read the output.
+  return {.text = lines.size() == 1 ? lines.front() : ""};
 }
 
-// A program that prints in a loop leaves millions of lines. A compiler's error comes first, and a
-// crash comes last, unless another thread or program prints on.
+// Returns the start and end of a long output, and the last crash reports between them. A program
+// that prints in a loop leaves millions of lines. A compiler's error comes first, and a crash comes
+// last, unless another thread or program keeps printing.
 std::vector<std::string> lines_to_search(std::string_view output) {
   constexpr size_t end_bytes = size_t{128} * 1024;
   constexpr size_t report_bytes = size_t{16} * 1024;
@@ -204,12 +209,15 @@ std::vector<std::string> lines_to_search(std::string_view output) {
 }  // namespace
 
 ProgramError first_error_in(std::string_view output, const std::vector<std::string>& files) {
-  constexpr size_t text_bytes_max = 800;  // a schema registry names its reasons late
+  // The limit is generous, because a schema registry gives its reasons at the end of a long
+  // message.
+  constexpr size_t text_bytes_max = 800;
   const std::vector<std::string> lines = lines_to_search(output);
   ProgramError error =
       last_traceback(lines, files)
           .value_or(error_with_place(lines, files).value_or(error_without_place(lines)));
-  // A reader with the same schema fails at the same time, but only the refusal has all the reasons.
+  // Prefer the registry's refusal of a schema. A reader with that schema fails at the same time,
+  // but only the refusal lists all the reasons.
   constexpr std::string_view refusal = "Schema being registered is incompatible";
   if (const size_t at = output.find(refusal); at != output.npos) {
     error = {.text = std::string(output.substr(at, output.find('\n', at) - at))};
@@ -217,7 +225,7 @@ ProgramError first_error_in(std::string_view output, const std::vector<std::stri
   if (error.text.size() > text_bytes_max) {
     error.text = error.text.substr(0, text_bytes_max) + "...";
   }
-  // JSON replaces what is not UTF-8.
+  // The round trip through JSON replaces bytes that are not UTF-8.
   error.text = parse_json(json_line(nlohmann::json(told(error.text))));
   return error;
 }

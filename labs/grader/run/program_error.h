@@ -10,11 +10,12 @@
 
 namespace kraftlab {
 
-// `files`: the paths in the learner's folder. The text is one short line of valid UTF-8.
+// Returns the first error in the output. `files` are the paths in the learner's folder. The error's
+// text is one short line of valid UTF-8.
 ProgramError first_error_in(std::string_view output, const std::vector<std::string>& files);
 
-// The same for a run, without the errors that the grader planned. A planned one counts only if it
-// has ended a start, and the grader has restarted none after an error.
+// Works as first_error_in(), but skips the errors that the grader planned. A planned error counts
+// only if a program exited with it, and the grader has restarted no program after an error.
 ProgramError own_error_in(std::string_view output, const std::vector<std::string>& files,
                           const std::vector<Start>& starts, const PlannedErrors& planned);
 

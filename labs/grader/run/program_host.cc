@@ -20,7 +20,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// In the sandbox, the program is another user.
+// Creates an empty folder that everybody may write, because a sandboxed program runs as another
+// user.
 Result<> make_empty_folder(const fs::path& folder) {
   std::error_code error;
   fs::remove_all(folder, error);
@@ -34,8 +35,8 @@ Result<> make_empty_folder(const fs::path& folder) {
 
 using PortClaims = std::vector<std::unique_ptr<PortClaim>>;
 
-// Above the clusters' ports, and below those that the system gives to outgoing connections: one of
-// these could take the port while its program restarts.
+// Claims a free port above the clusters' ports, and below the system's ephemeral range. An outgoing
+// connection could take an ephemeral port while its program restarts.
 Result<uint16_t> claim_port(PortClaims& claims) {
   for (uint16_t port = 31'000; port < 32'768; ++port) {
     if (auto claim = PortClaim::of(port); claim && is_free(port)) {
@@ -46,10 +47,11 @@ Result<uint16_t> claim_port(PortClaims& claims) {
   return kafka::fail(kafka::ErrorCode::BrokerNotAvailable, "no port from 31000 to 32767 is free");
 }
 
-// The program may have put a link or a pipe there.
+// Returns the complete lines of a small regular file. Anything else has no lines, because the
+// learner's program may have put a link or a pipe there.
 std::vector<std::string> whole_lines_of(const fs::path& file) {
   constexpr uintmax_t bytes_max = 1U << 16U;
-  std::error_code error;  // it need not exist yet
+  std::error_code error;  // The file may not exist yet.
   if (!fs::is_regular_file(fs::symlink_status(file, error)) ||
       fs::file_size(file, error) > bytes_max) {
     return {};
@@ -107,7 +109,7 @@ class ProgramHost : public RunFixture {
   }
 
   PortClaims claims_;
-  std::map<std::string, size_t> seen_;  // lines, by file
+  std::map<std::string, size_t> seen_;  // How many lines of each watched file have been recorded.
 };
 
 }  // namespace

@@ -11,7 +11,8 @@
 
 namespace kraftlab {
 
-// Once a node is lost, the timeouts take their time.
+// Returns the fixture that provides the above. After a node is cut off or killed, it no longer ends
+// sessions and transactions early, so they last until their real timeouts.
 std::unique_ptr<RunFixture> program_host(const FixtureRun& run);
 
 }  // namespace kraftlab

@@ -28,7 +28,8 @@ void set_end(Programs::Member& member) {
   member.start.duration_ms = milliseconds_since(member.began);
 }
 
-// `timeout` and `setsid` put a program into another process group.
+// Signals the program's process group, and also each process with its marker, because `timeout` and
+// `setsid` move a program into another group.
 void signal_all(const Programs::Member& member, int signal) {
   member.process.signal_group(signal);
   signal_all_with(member.marker, signal);
@@ -49,7 +50,8 @@ Command Programs::command_of(std::vector<std::string> arguments, Environment var
   const fs::path folder = fs::absolute(plan_.solution);
   variables.insert(plan_.environment.begin(), plan_.environment.end());
   variables.merge(no_user_files());
-  variables["PYTHONUNBUFFERED"] = "1";  // a program that is stopped loses what it has buffered
+  // Without this, a Python program that is stopped loses its buffered output.
+  variables["PYTHONUNBUFFERED"] = "1";
   if (needs_sandbox(folder)) {
     arguments = enclosed(folder, arguments, variables);
   }
@@ -97,7 +99,8 @@ Result<> Programs::suspend(size_t member) {
 }
 
 Result<> Programs::resume(size_t member) {
-  TRY(note(members_[member], ProgramState::Is::Resumed));  // before the requests that it then sends
+  // The event is recorded first, so that it precedes the requests of the resumed program.
+  TRY(note(members_[member], ProgramState::Is::Resumed));
   members_[member].is_suspended = false;
   signal_all(members_[member], SIGCONT);
   return {};
@@ -107,7 +110,8 @@ Result<bool> Programs::any_runs() {
   for (Member& member : members_) {
     if (!member.ended && member.process.wait_until(steady_clock::now())) {
       set_end(member);
-      // Without its runtime's help, it would have hung until the grader stopped it.
+      // The C++ runtime exits with this status where the program would have hung, so that exit
+      // counts as a stop for idleness.
       member.start.idle = member.start.exit_code == blocked_exit_status;
       TRY(member.start.idle ? note(member, ProgramState::Is::Stopped)
                             : note(member, ProgramState::Is::Ended, member.start.exit_code));
@@ -120,7 +124,8 @@ Result<> Programs::stop_all(bool Start::* why) {
   for (Member& member : members_) {
     if (!member.ended) {
       member.process.signal_group(SIGTERM);
-      member.process.signal_group(SIGCONT);  // a suspended one hears nothing else
+      // A suspended process handles SIGTERM only after SIGCONT.
+      member.process.signal_group(SIGCONT);
     }
   }
   const Deadline patience = steady_clock::now() + stop_max;
@@ -150,11 +155,12 @@ Result<> Programs::stop_all(bool Start::* why) {
   return note_what_is_missing();
 }
 
-// The machine is asked, not the program: no exit status or message turns a FAIL into INCONCLUSIVE.
+// Records software that the machine lacks. It runs lab-missing instead of trusting the program, so
+// that no exit status or message can turn a FAIL into INCONCLUSIVE.
 Result<> Programs::note_what_is_missing() const {
   const auto is_error = [](int status) { return status > 0 && status < 128; };
   if (!is_startable(plan_.solution / "run")) {
-    return {};  // it started, and then removed itself
+    return {};  // The `run` script did start, and has removed itself since.
   }
   std::vector<std::string> arguments = {plan_.helpers / "lab-missing"};
   if (std::ranges::any_of(members_,

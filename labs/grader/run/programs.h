@@ -13,14 +13,16 @@
 namespace kraftlab {
 
 struct ProgramPlan {
-  std::filesystem::path solution;                          // the folder whose `run` is started
-  std::filesystem::path output;                            // stdout and stderr go here; empty: ours
-  std::filesystem::path evidence;                          // what the broker writes
-  Environment environment;                                 // of every start
-  int time_limit_s = 60;                                   // of all starts together
-  std::function<void(const Message&)> announce = nullptr;  // to a learner who watches the run
-  std::filesystem::path helpers = {};                      // labs/runtime/bin
-  // As in RunPlan.
+  std::filesystem::path solution;  // the folder whose `run` is started
+  // The file for the programs' stdout and stderr. If it is empty, they share the grader's.
+  std::filesystem::path output;
+  std::filesystem::path evidence;  // The run's evidence file, which the broker writes.
+  Environment environment;         // The variables that every program gets.
+  int time_limit_s = 60;           // The time limit for all starts of all programs together.
+  // Shows a message to the learner who watches the run.
+  std::function<void(const Message&)> announce = nullptr;
+  std::filesystem::path helpers = {};  // The folder labs/runtime/bin.
+  // RunPlan (run.h) describes the next four fields.
   bool is_trial = false;
   bool separates_output = false;
   std::function<void(const Environment&, const RunData&)> hold = nullptr;
@@ -33,24 +35,26 @@ class Programs {
     Process process;
     Start start;
     std::chrono::steady_clock::time_point began;
-    std::string marker;  // in the environment of all that it has started
+    // An environment entry, LAB_START=ID, that identifies this process and its descendants.
+    std::string marker;
     bool ended = false;
-    bool is_suspended = false;  // by the grader
+    bool is_suspended = false;  // Whether the grader has suspended the process.
   };
 
   Programs(const ProgramPlan& plan, const RunData& data);
 
-  // One for each start.
+  // Returns one Member for each start of a program.
   const std::vector<Member>& members() const { return members_; }
 
   Result<> start(size_t act);
   Result<> kill(size_t member);
   Result<> suspend(size_t member);
   Result<> resume(size_t member);
-  // Notes those that have ended.
+  // Records the programs that have exited, and returns whether any still runs.
   Result<bool> any_runs();
-  // SIGTERM, then SIGKILL. `why` is the flag that the stopped ones get. One that has exited since
-  // any_runs() counts as stopped, too: the grader would have restarted it, had the run gone on.
+  // Stops all programs with SIGTERM, then SIGKILL, and sets the flag `why` in their Start. A
+  // program that has exited since any_runs() counts as stopped, too, because the grader would have
+  // restarted it if the run had gone on.
   Result<> stop_all(bool Start::* why);
 
  private:

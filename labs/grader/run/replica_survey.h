@@ -1,4 +1,4 @@
-// Where the replicas of a run's cluster are, by the word of all running brokers.
+// Asks all running brokers of a run's cluster where the replicas are.
 #pragma once
 
 #include <string>
@@ -8,8 +8,9 @@
 
 namespace kraftlab {
 
-// Asks until the brokers agree, so the answer is at least as new as any that a program has had.
-// The answers also teach the brokers' planned faults the topics' ids (broker/evidence/faults.h).
+// Asks until the brokers agree, so the result is at least as new as any that a program has seen.
+// The Metadata responses also give each broker's fault injector the topics' ids
+// (broker/evidence/faults.h).
 Result<action::Replicas> survey_replicas(const std::string& bootstrap,
                                          const std::vector<int>& brokers);
 

@@ -6,13 +6,14 @@
 namespace kraftlab {
 namespace {
 
-// How long a run goes on without a program: before the first action, before each later one, and after
-// all programs have failed.
+// How long a run waits while no program is running: before the lab's first action, before each
+// later action, and after all programs have failed.
 constexpr int64_t first_cue_ms_max = 3'000;
 constexpr int64_t cue_ms_max = 10'000;
 constexpr int64_t last_cue_ms_max = 1'000;
 
-constexpr int64_t trial_idle_ms = 7'000;  // It is longer than the slowest work of any lab.
+// The idle limit of `./lab try`. It is longer than the slowest work of any lab.
+constexpr int64_t trial_idle_ms = 7'000;
 
 }  // namespace
 
@@ -57,7 +58,7 @@ LoopCommands RunLoop::on_look(const Look& look, const LoopTime& now) {
   } else if (plan_.cue != nullptr && (plan_.in_turn || standing.outcome != Outcome::Fail)) {
     follow(plan_.cue(model));
   }
-  // A look reads the whole history, so the grader looks less often the longer that takes.
+  // Each look reads the whole evidence, so the interval between looks grows with their duration.
   const int64_t cost_ms = phases_.is_probe_due() ? 0 : now.run_ms - look.began_ms;
   next_look_ms_ = now.run_ms + std::max(look_interval_ms, 3 * cost_ms);
   return std::exchange(commands_, {});
@@ -70,7 +71,8 @@ LoopCommands RunLoop::on_tick(const LoopTime& now) {
     active_ms_ = now.run_ms;
     has_looked_since_ = false;
   }
-  // The reaction to an action may be the next cue, so the next look comes soon, also on a busy machine.
+  // The lab's next action may depend on the reaction to this one, so read the evidence again soon,
+  // even on a busy machine.
   if (std::exchange(has_acted_, false)) {
     next_look_ms_ = std::min(next_look_ms_, now.run_ms + look_interval_ms);
   }
@@ -111,7 +113,8 @@ void RunLoop::begin_probe_round(const std::vector<Action>& actions) {
   }
 }
 
-// No program runs. Returns whether the cue or the probe may still start one.
+// Called while no program runs. Returns whether the lab's cue or the error probe may still start
+// one.
 bool RunLoop::awaits_next_start() const {
   if (phases_.is_probe_due()) {
     return true;
@@ -122,7 +125,8 @@ bool RunLoop::awaits_next_start() const {
   const int64_t patience_ms = is_abandoned            ? last_cue_ms_max
                               : done_actions_.empty() ? first_cue_ms_max
                                                       : cue_ms_max;
-  // A round of the probe follows an exit, too. Only a look after that exit can tell whether one is due.
+  // The error probe may also begin a round after a program's exit. Only evidence that was read
+  // after the exit shows whether a round is due.
   const bool may_be_probed = phases_.awaits_probe() || !has_looked_since_;
   return (plan_.cue != nullptr || may_be_probed) && looked_ms_ - active_ms_ < patience_ms;
 }

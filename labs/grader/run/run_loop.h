@@ -28,9 +28,9 @@ namespace kraftlab {
 inline constexpr int64_t look_interval_ms = 100;
 
 struct LoopTime {
-  int64_t run_ms = 0;      // It counts from begin().
-  int64_t stalled_ms = 0;  // The programs could not run for so long (stall_watch.h).
-  int64_t wall_us = 0;     // The evidence has the times of this clock.
+  int64_t run_ms = 0;      // The time since RunLoop::begin().
+  int64_t stalled_ms = 0;  // How long the programs were unable to run (stall_watch.h).
+  int64_t wall_us = 0;     // The wall clock, which the evidence's timestamps also use.
   bool is_computing = false;
 };
 
@@ -59,11 +59,11 @@ class RunLoop {
   LoopCommands on_tick(const LoopTime& now);
 
   [[nodiscard]] bool is_look_due(const LoopTime& now) const { return now.run_ms >= next_look_ms_; }
-  // Until the time limit.
+  // Returns the time that remains until the time limit.
   [[nodiscard]] int64_t left_ms(const LoopTime& now) const;
   [[nodiscard]] int64_t idle_ms() const { return monitor_.idle_ms(); }
   [[nodiscard]] std::optional<StopReason> stop_reason() const { return stop_reason_; }
-  // The time limit has ended a run that made progress, and in which no failure was certain.
+  // Returns whether the time limit ended a run that was making progress and had no certain failure.
   [[nodiscard]] bool was_advancing() const;
   [[nodiscard]] bool is_alive(size_t start) const {
     return supervisor_.children().at(start).is_alive();
@@ -85,7 +85,7 @@ class RunLoop {
   std::set<std::string> done_actions_;
   bool has_acted_ = false;         // An action was done since the last tick.
   bool may_be_abandoned_ = false;  // A rule fails, and no cluster can change that by itself.
-  int64_t active_ms_ = 0;          // A program ran then, or an action was done.
+  int64_t active_ms_ = 0;          // When a program last ran, or an action was last done.
   bool has_looked_since_ = true;   // The last look came after `active_ms_`.
   int64_t looked_ms_ = 0;
   int64_t next_look_ms_ = 0;

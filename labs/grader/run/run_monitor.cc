@@ -11,10 +11,12 @@ namespace {
 
 constexpr int64_t first_reminder_ms = 3'000;
 constexpr int64_t reminder_interval_ms = 10'000;
-constexpr int64_t start_up_ms_max = 30'000;  // of one start; the rest counts for the time limit
+// The longest start-up of one process that does not count toward the time limit.
+constexpr int64_t start_up_ms_max = 30'000;
 constexpr int64_t recent_ms = 3'000;
 
-// A request whose process was not found may be that of any program that ran then.
+// Returns whether this start of a program has sent a request. A request of an unknown process
+// counts for every program that had started by then.
 bool has_request(const Model& model, size_t incarnation) {
   return std::ranges::any_of(model.requests, [&](const Fact& request) {
     return request.by_program() &&
@@ -23,14 +25,15 @@ bool has_request(const Model& model, size_t incarnation) {
   });
 }
 
-// One that is meant to fail may never get to a request, so the next start ends the wait for it.
+// Returns whether the run waits for this start's first request. A program that is meant to fail may
+// never send one, so the next start ends the wait for it.
 bool is_awaited(const Model& model, size_t incarnation) {
   const Incarnation& one = model.incarnations[incarnation];
   return one.ended_us == INT64_MAX &&
          (&one == &model.incarnations.back() || !model.run.expects_errors_of(one.program - 1));
 }
 
-// A number that grows with each step forward. A repeated fetch or commit is none.
+// Returns a counter of the run's progress. A repeated fetch or commit does not increase it.
 size_t steps_of(const Model& model) {
   std::set<std::tuple<int, std::string_view, int32_t, int64_t>> deliveries;
   for (const Fetch& fetch : model.fetches) {
@@ -57,10 +60,12 @@ size_t steps_of(const Model& model) {
          static_cast<size_t>(appended);
 }
 
-// A number that grows with each planned error and delay. Each fault ends after a fixed number of them.
+// Returns a counter of the planned errors and delays so far. Each fault causes only a fixed number
+// of them.
 size_t setbacks_of(const Model& model) {
   const auto errors = std::ranges::count_if(model.exchanges, is_planned_error);
-  // The time to react to a held response begins when it leaves, however rarely the grader looks.
+  // Delayed responses count once they are sent, so that the program's time to react begins then,
+  // however rarely the grader reads the evidence.
   const auto released = std::ranges::count_if(model.requests, [&](const Fact& one) {
     return one.answered_us > one.handled_us &&
            model.exchanges.at(one.frame - 1).fault.plan().after_ms > 0;
@@ -68,8 +73,9 @@ size_t setbacks_of(const Model& model) {
   return static_cast<size_t>(errors + released) + actions_of<action::RefuseLookup>(model).size();
 }
 
-// A delayed response is recorded when it is ready, and gets its true time only when it leaves. Of a
-// repeated error, only the first is delayed.
+// Returns whether a fault is still delaying the response. The evidence records a delayed response
+// when it is ready, and its true time only when it is sent. Of a repeated error, only the first
+// response is delayed.
 bool is_delayed(const Model& model, const Fact& request) {
   const Exchange& exchange = model.exchanges.at(request.frame - 1);
   const FiredFault& fault = exchange.fault;
@@ -79,7 +85,8 @@ bool is_delayed(const Model& model, const Fact& request) {
           &*std::ranges::find_if(model.exchanges, is_same) == &exchange);
 }
 
-// Empty if no client reports the fault.
+// Returns the line that tells the learner about this request's fault. It is empty for a fault that
+// no client reports.
 Message fault_notice(const Model& model, const Exchange& exchange) {
   const FiredFault& fault = exchange.fault;
   if (fault.is_crash()) {
@@ -121,7 +128,7 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
     setbacks_ = setbacks;
     pause_end_ms_ = now_ms + pause_ms_max_;
   }
-  // A try that a planned error has spoiled is progress, too.
+  // An attempt that failed with a planned error counts as progress, too.
   if (const size_t steps = steps_of(model) + setbacks_; steps != steps_) {
     steps_ = steps;
     progress_ms_ = now_ms;

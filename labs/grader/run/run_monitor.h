@@ -13,10 +13,11 @@
 
 namespace kraftlab {
 
-// A running broker has this request of a running program, and has not responded yet.
+// Returns whether a running broker has this request of a running program, and has not responded
+// yet.
 bool is_held(const Model& model, const Fact& write);
 
-// A fault has answered this request with an error.
+// Returns whether an injected fault gave this request an error response.
 bool is_planned_error(const Exchange& exchange);
 
 class RunMonitor {
@@ -25,17 +26,18 @@ class RunMonitor {
   explicit RunMonitor(int time_limit_s, int64_t pause_ms_max = 0)
       : time_limit_s_(time_limit_s), pause_ms_max_(pause_ms_max) {}
 
-  // The lines to show now. `now_ms` counts from the start of the first program, without stalls.
-  // `is_computing` is that of stall_watch.h, and `waits_for_broker` that of phases.h.
+  // Updates the monitor from the model, and returns the lines to show the learner now. `now_ms`
+  // counts from the start of the first program, without stalls. `is_computing` comes from
+  // stall_watch.h, and `waits_for_broker` from phases.h.
   std::vector<Message> look(const Model& model, const Message& awaited, int64_t now_ms,
                             bool is_computing, bool waits_for_broker = false);
 
-  // Since a record was last written, delivered or committed, a broker held a write or sent a planned
-  // error, or the grader acted.
-  // 0 while a program that has just started may still be compiling: for 30 s, and then while it computes.
+  // Returns the time since the last progress: a record was written, delivered or committed, a
+  // broker held a write or sent a planned error, or the grader acted. It is 0 while a program that
+  // has just started may still be compiling: for 30 s, and after that while it uses a processor.
   int64_t idle_ms() const { return idle_ms_; }
 
-  // The time limit is so much later, because the programs could not use this time:
+  // Returns the time that the programs could not use, which extends the time limit:
   //   - each start up to its first request
   //   - the longest pause that is allowed after each planned error or delay. So the number of
   //     rejections has no bearing on the time limit
@@ -43,7 +45,7 @@ class RunMonitor {
   // It is 0 until a program has sent a request.
   int64_t excused_ms() const { return has_request_ ? excused_ms_ : 0; }
 
-  // The programs have made a step a moment ago.
+  // Returns whether the programs have made progress in the last three seconds.
   bool advances() const;
 
  private:
@@ -59,9 +61,10 @@ class RunMonitor {
   int64_t looked_ms_ = 0;
   int64_t excused_ms_ = 0;
   bool has_request_ = false;
-  std::vector<int64_t> started_ms_;  // by incarnation
+  std::vector<int64_t> started_ms_;  // When each of Model::incarnations started.
   int64_t next_reminder_ms_ = 0;
-  std::set<std::string> announced_;  // faults
+  // The texts of the faults that the learner has been told about.
+  std::set<std::string> announced_;
 };
 
 }  // namespace kraftlab

@@ -46,7 +46,7 @@ kafka::ToolResult<> tell_coordinator(kafka::AdminClient& client, const std::stri
   return std::unexpected(kafka::server_error(std::to_underlying(error)));
 }
 
-// A heartbeat leaves with the epoch -1, or with -2 if a static member will return.
+// Removes a member with a heartbeat whose epoch is -1, or -2 for a static member that will return.
 template <class Request, class Response>
 kafka::ToolResult<> leave_by_heartbeat(kafka::AdminClient& client, const Join& join,
                                        const Exchange& joined, bool keeps_static) {
@@ -95,7 +95,9 @@ kafka::ToolResult<> fence(kafka::AdminClient& client, const std::string& id, int
 
 kafka::ToolResult<> fence_producers(kafka::AdminClient& client, const Model& model,
                                     const Expiry& expiry) {
-  std::map<std::string, const ProducerInit*> owners;  // another program may have taken an id over
+  // The last InitProducerId for each transactional id, because another program may have taken an id
+  // over.
+  std::map<std::string, const ProducerInit*> owners;
   for (const ProducerInit& init : model.producer_inits | std::views::filter(&Fact::took_effect)) {
     owners[init.transactional_id] = &init;
   }

@@ -23,7 +23,8 @@ fs::path folder_of(pid_t process) {
   return fs::path("/proc") / std::to_string(process);
 }
 
-// 'R' running, 'T' suspended, and so on; 0: it has ended.
+// Returns the state letter of a process or thread in /proc, such as 'R' (running) or 'T'
+// (suspended), or 0 if it has ended.
 char state_of(const fs::path& folder) {
   const std::string line = read_file(folder / "stat");
   const size_t name_end = line.rfind(") ");
@@ -33,7 +34,7 @@ char state_of(const fs::path& folder) {
 std::vector<fs::path> threads_of(const std::vector<pid_t>& processes) {
   std::vector<fs::path> threads;
   for (const pid_t process : processes) {
-    std::error_code error;  // it may end meanwhile
+    std::error_code error;  // The process may exit while its threads are listed.
     for (fs::directory_iterator task(folder_of(process) / "task", error), end;
          !error && task != end; task.increment(error)) {
       threads.push_back(task->path());
@@ -44,8 +45,9 @@ std::vector<fs::path> threads_of(const std::vector<pid_t>& processes) {
 
 }  // namespace
 
-// Since the last call. The kernel counts a wait only when it is over, so it shows nothing of a thread
-// that is ready and never runs.
+// Returns how long the thread has waited for a processor since the last call. The kernel counts a
+// wait only when it is over, so a thread that stays ready without running counts as waiting for all
+// of `passed_ms`.
 int64_t StallWatch::wait_ms(const fs::path& thread, int64_t passed_ms) {
   ThreadTimes now;
   std::istringstream(read_file(thread / "schedstat")) >> now.ran_ns >> now.waited_ns;
@@ -79,10 +81,11 @@ void StallWatch::sample(const std::vector<std::string>& markers, int64_t now_ms,
     search(markers);
   }
   bool is_suspended = false;
-  std::vector<int64_t> waits_ms;  // of each program
+  std::vector<int64_t> waits_ms;  // Each program's longest wait for a processor.
   for (const std::vector<pid_t>& program : programs_) {
     int64_t& waited_ms = waits_ms.emplace_back();
-    for (const fs::path& thread : threads_of(program)) {  // a JVM's first thread only waits
+    // All threads are examined, because a JVM's first thread only waits for the others.
+    for (const fs::path& thread : threads_of(program)) {
       const char state = state_of(thread);
       is_suspended = is_suspended || state == 'T';
       computed_ms_ = state == 'R' ? now_ms : computed_ms_;
@@ -91,7 +94,8 @@ void StallWatch::sample(const std::vector<std::string>& markers, int64_t now_ms,
   }
   int64_t lost_ms =
       std::max(std::exchange(overslept_ms_, 0), waits_ms.empty() ? 0 : std::ranges::min(waits_ms));
-  for (const pid_t server : servers_) {  // its first thread: others have a low priority on purpose
+  // Only a server's main thread counts, because others have a low priority on purpose.
+  for (const pid_t server : servers_) {
     lost_ms = std::max(lost_ms, wait_ms(folder_of(server), passed_ms));
   }
   const bool was_suspended = std::exchange(was_suspended_, is_suspended);

@@ -58,7 +58,8 @@ void Supervisor::obey(const Fired& fired) {
       children_[start].is_rejected = true;
     }
   } else if (fault.is(FaultAction::Stall) || fault.is(FaultAction::Mute)) {
-    // A program without a name is replaced by its lab's cue, as in a takeover.
+    // Among programs that run together, one without a CLIENT_ID is not killed here. Its lab's cue
+    // replaces it, as in a takeover.
     Starts meant = known_senders_of(fired);
     std::erase_if(meant, [&](size_t start) {
       const Child& one = children_[start];
@@ -75,7 +76,7 @@ void Supervisor::carry_out(const Action& due) {
   if (plan_.is_trial && !traits_of(due).is_in_trials) {
     return;
   }
-  // The calls of a service may fail from now on.
+  // After these actions a service's calls may fail, so it may exit and be restarted a few times.
   if (is_one_of<CutNode, CutLink, StartProgram, ReplaceProgram>(due) &&
       !plan_.data.services.empty()) {
     restarts_left_ = restarts_after_node_loss;
@@ -134,13 +135,14 @@ Supervisor::Starts Supervisor::alive_of(int program) const {
   return alive([&](const Child& one) { return std::cmp_equal(one.act + 1, program); });
 }
 
-// It has exited by itself, and no later start has taken its place.
+// Returns whether this start of a program has exited by itself, and no later start has replaced it.
 bool Supervisor::is_restartable(size_t start) const {
   return children_[start].exit_status && std::ranges::count(std::span(children_).subspan(start),
                                                             children_[start].act, &Child::act) == 1;
 }
 
-// The start that sent the request, even if it has ended. The result is empty if that is not known.
+// Returns the start of a program that sent the faulted request, even if it has ended. The result is
+// empty if the sender is not known.
 Supervisor::Starts Supervisor::known_senders_of(const Fired& fired) const {
   const auto sender = std::ranges::find(children_, fired.process_group, &Child::process);
   if (sender != children_.end()) {
@@ -151,7 +153,8 @@ Supervisor::Starts Supervisor::known_senders_of(const Fired& fired) const {
   });
 }
 
-// If the sender is not known, all running programs that the fault names.
+// Returns the sender of the faulted request, or, if that is not known, all running programs that
+// the fault names.
 Supervisor::Starts Supervisor::senders_of(const Fired& fired) const {
   const std::string& named = fired.fault.plan().programs;
   const auto is_named = [&](const Child& one) {
@@ -163,7 +166,8 @@ Supervisor::Starts Supervisor::senders_of(const Fired& fired) const {
   return known.empty() ? alive(is_named) : known;
 }
 
-// Returns false if the action is not about a program.
+// Kills, suspends, resumes or restarts the action's program. Returns false for any other kind of
+// action.
 bool Supervisor::signal_programs(const Action& due) {
   using namespace action;
   if (is_one_of<RestartSilent, ReplaceProgram>(due)) {

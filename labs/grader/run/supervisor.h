@@ -31,21 +31,23 @@ class Supervisor {
   // One start of a program.
   struct Child {
     size_t act = 0;
-    int process = 0;                      // It is 0 until the shell has reported it.
+    int process = 0;  // The process id, which is 0 until crew.cc has reported it.
     std::optional<int> exit_status = {};  // Only a start that has ended by itself has one.
     bool is_killed = false;
-    bool is_rejected = false;   // It has got a planned error, so it may exit.
+    bool is_rejected = false;   // The process got a planned error, so it may exit.
     bool is_restarted = false;  // It has exited, and another start has taken its place.
 
     [[nodiscard]] bool is_alive() const { return !exit_status && !is_killed; }
   };
 
-  // Each decision adds to `commands`. Both arguments must outlive the supervisor.
+  // Each decision of the supervisor is appended to `commands`. Both arguments must outlive the
+  // supervisor.
   Supervisor(const LoopPlan& plan, LoopCommands& commands);
 
-  // Starts the acts that wait neither for their turn, nor for a cue, nor for a fault.
+  // Starts the programs that wait neither for an earlier program, nor for the lab's cue, nor for a
+  // fault.
   void start_first_acts();
-  // Returns false if no act follows the last one that was started.
+  // Starts the next program of a run whose programs take turns. Returns false if none follows.
   bool start_next_act();
   void obey(const Fired& fired);
   void carry_out(const Action& due);

@@ -83,7 +83,8 @@ ToolResult<kafka::CreateTopicsRequest::CreatableTopic> parse_topic(const std::st
   return topic;
 }
 
-// A broker's answer also teaches its planned faults the topics' ids (broker/evidence/faults.h).
+// Waits until each broker knows the topics and the other brokers. The Metadata responses also give
+// each broker's fault injector the topics' ids (broker/evidence/faults.h).
 ToolResult<> await_metadata(kafka::AdminClient& client, const std::vector<std::string>& topics,
                             const std::vector<int>& brokers) {
   kafka::MetadataRequest request;
@@ -98,7 +99,8 @@ ToolResult<> await_metadata(kafka::AdminClient& client, const std::vector<std::s
   };
   kafka::Patience patience(client.api_timeout_ms(), {2, 100});
   const int64_t usual_ms = client.api_timeout_ms();
-  client.limit_api_time(0);  // its own retries begin with a pause of 100 ms
+  // The client's own retries are turned off, because they begin with a pause of 100 ms.
+  client.limit_api_time(0);
   for (const int broker : brokers) {
     for (; !knows_all(broker); client.forget_nodes()) {
       if (!patience.wait()) {
@@ -139,7 +141,8 @@ ToolResult<> create_and_await(const TopicMaker& maker, const std::vector<std::st
   return await_metadata(client, names, maker.brokers);
 }
 
-// A keyed line without a colon is a tombstone.
+// Parses one line of a lab's data as a record. In a keyed topic, a line without a colon is a
+// tombstone.
 kafka::ProducerRecord record_in(const TopicPlan& topic, const std::string& whole) {
   const size_t time_end = topic.timed ? whole.find(' ') : std::string::npos;
   const std::string untimed = whole.substr(time_end + 1);
@@ -198,7 +201,7 @@ ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
   }
   producer.flush();
   if (aborts) {
-    TRY(producer.init_transactions());  // aborts the open transaction
+    TRY(producer.init_transactions());  // A second InitProducerId aborts the open transaction.
   }
   return failure ? std::unexpected(*failure) : ToolResult<>{};
 }
@@ -277,7 +280,8 @@ ToolResult<> delete_topics_and_groups(const std::string& bootstrap) {
     }
   }
   const auto nodes = TRY(client.nodes());
-  for (const kafka::ClusterNode& node : nodes) {  // each lists the groups that it coordinates
+  // Each broker lists only the groups that it coordinates.
+  for (const kafka::ClusterNode& node : nodes) {
     const auto listed = TRY(client.ask_again<kafka::ListGroupsResponse>(
         node.id, kafka::ListGroupsRequest{}, [](const auto& response) {
           return kafka::is_retriable(static_cast<kafka::ErrorCode>(response.error_code));

@@ -14,7 +14,8 @@
 
 namespace kraftlab {
 
-// As grader_client_id. `login` is a file with more properties; empty: none is needed.
+// Returns an admin client with the client id grader_client_id. `login` is the path of a file with
+// more properties, or empty.
 kafka::ToolResult<kafka::AdminClient> grader_client(const std::string& bootstrap,
                                                     const std::string& login,
                                                     const kafka::ClientProperties& own);
@@ -41,28 +42,30 @@ Result<> prepare_topics(
 
 struct TopicMaker {
   std::string bootstrap;
-  std::string login;  // a file with client properties; empty: none is needed
-  // With several, partition P is on these in turn, from the P-th on. Else the controller chooses.
+  std::string login;  // The path of a file with client properties, or empty if no login is needed.
+  // The brokers' ids. With several, replicas are assigned round-robin, and partition P begins at
+  // the P-th broker. Otherwise the controller chooses.
   std::vector<int> brokers;
-  int partitions = 1;  // the brokers' defaults
+  int partitions = 1;  // The brokers' default numbers of partitions and replicas.
   int replicas = 1;
 };
 
-// As grader_client_id: creates topics given as NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE]...
-// Returns once each of the brokers knows the topics, and the other brokers.
+// Creates topics given as NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE]..., with the client id
+// grader_client_id. Returns once each broker knows the topics and the other brokers.
 Result<> create_topics(const TopicMaker& maker, const std::vector<std::string>& topics);
 
-// During a run, as grader_client_id: writes each line as a record, and waits for the acknowledgments.
+// Writes each line as a record during a run, with the client id grader_client_id, and waits for the
+// acknowledgments.
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
                        const std::vector<std::string>& lines);
-// SendLines, SendList and DeleteRecords. Any other action that gets here is refused.
+// Carries out a SendLines, SendList or DeleteRecords action. Any other action is an error.
 Result<> send_input(const std::string& bootstrap, const RunData& data, const Action& due);
 
 // During a run: makes this broker the coordinator of all groups, unless a program has used one already.
 Result<> keep_groups_on(const std::string& bootstrap, int broker);
 
-// Deletes all topics but the internal ones, and all groups. A group that still has members stays;
-// its offsets go with the topics.
+// Deletes all topics but the internal ones, and all groups. A group that still has members stays,
+// but its offsets are deleted with the topics.
 Result<> empty_cluster(const std::string& bootstrap);
 
 }  // namespace kraftlab
