@@ -9,10 +9,11 @@
 namespace kraftlab {
 namespace {
 
-// A distribution's JDK has links to its configuration, such as /etc/java-17-openjdk.
+// Returns the folders that a JDK needs in the sandbox. A distribution's JDK has links to its
+// configuration, such as /etc/java-17-openjdk.
 std::vector<std::filesystem::path> folders_of_jdk(const std::filesystem::path& jdk) {
   std::vector<std::filesystem::path> folders = {jdk};
-  std::error_code error;  // without them, Java says what it lacks
+  std::error_code error;  // If /etc cannot be listed, Java itself reports the files that it lacks.
   for (const auto& entry : std::filesystem::directory_iterator("/etc", error)) {
     const std::string name = entry.path().filename().string();
     if (name.starts_with("java") || name == "crypto-policies") {
@@ -23,7 +24,9 @@ std::vector<std::filesystem::path> folders_of_jdk(const std::filesystem::path& j
 }
 
 bool calls_lab_java(const std::filesystem::path& run) {
-  std::error_code error;  // what is not a regular file has no size, and is not read
+  // file_size() fails with the maximum value for anything but a regular file, so a pipe is not
+  // read.
+  std::error_code error;
   return std::filesystem::file_size(run, error) <= sandbox_limits.file_bytes &&
          calls_java(read_file(run));
 }

@@ -12,8 +12,9 @@
 namespace kraftlab {
 namespace {
 
-// Prints the interpreter, then each path that it needs. A prefix may be somebody's home, and a .pth
-// file may add any project to sys.path. Only conda's `lib` belongs to the interpreter as a whole.
+// A Python script that prints the interpreter's path, and then each path that it needs. It does not
+// print sys.prefix or all of sys.path: a prefix may be somebody's home, and a .pth file may add any
+// project. Only conda's `lib` belongs to the interpreter as a whole.
 constexpr const char* python_inquiry = R"py(
 import glob, os, site, sys
 paths = [sys.executable]

@@ -9,12 +9,13 @@
 namespace kraftlab {
 
 struct PythonFiles {
-  std::filesystem::path
-      interpreter;  // the program itself, also if a script such as a shim named it
-  std::vector<std::filesystem::path> needed;  // without what every sandbox has, such as /usr
+  // The real executable, even if the given path was a wrapper script.
+  std::filesystem::path interpreter;
+  // The paths to mount, except those that every sandbox has, such as /usr.
+  std::vector<std::filesystem::path> needed;
 };
 
-// Asks the interpreter. Fails if it does not start.
+// Runs the interpreter to learn which files it needs. Fails if it does not start.
 kafka::Result<PythonFiles> files_of_python(const std::filesystem::path& python);
 
 }  // namespace kraftlab
