@@ -13,7 +13,8 @@ namespace kraftlab {
 namespace {
 
 constexpr int64_t denial_again_us = 10'000'000;
-constexpr size_t access_memory_max = 10'000;  // of each kind, in a live recording
+// The limit on remembered logins, and on remembered denials, in a live recording.
+constexpr size_t access_memory_max = 10'000;
 
 Mark denial_mark(int64_t time_us, const kafka::evidence::Denial& denial) {
   const std::string resource = fmt::format(
@@ -57,7 +58,8 @@ void AccessMarks::take(const Model& piece, std::span<const std::string> speakers
       continue;
     }
     Mark mark = denial_mark(event.time_us, *denial);
-    if (is_graders_connection(piece, event.connection)) {  // a lab's intruder: nothing to repair
+    // The denial of a lab's own intruder is intended, so it needs no repair.
+    if (is_graders_connection(piece, event.connection)) {
       mark.is_bad = false;
     } else {
       mark.command = advice_.command_for(*denial, event.connection).line();

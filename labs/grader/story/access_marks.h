@@ -16,7 +16,8 @@ namespace kraftlab {
 
 class AccessMarks {
  public:
-  // Adds the marks of the next piece. `speakers`: one for each exchange.
+  // Appends the marks for the next piece of a recording. `speakers` names the sender of each
+  // exchange (participants.h).
   void take(const Model& piece, std::span<const std::string> speakers, std::vector<Mark>& marks);
 
  private:
@@ -24,9 +25,12 @@ class AccessMarks {
                    std::vector<Mark>& marks);
 
   diagnoses::AclAdvice advice_{diagnoses::AclAdvice::UnknownNames::Placeholder};
-  std::map<uint64_t, Event> unnamed_;      // logins whose connection has not spoken since
-  std::set<std::string> logins_;           // told: a client has many connections
-  std::map<std::string, int64_t> denied_;  // when each denial was told: a client retries
+  // Logins by connection, until the connection's next request shows the client's name.
+  std::map<uint64_t, Event> unnamed_;
+  // The logins that have been shown. A client with many connections gets only one mark.
+  std::set<std::string> logins_;
+  // When each denial was last shown, so that a client's retries do not repeat it.
+  std::map<std::string, int64_t> denied_;
 };
 
 }  // namespace kraftlab

@@ -12,7 +12,7 @@ namespace {
 struct FaultWords {
   FaultAction action;
   std::string_view words;
-  Call::Tone tone = Call::Tone::Ok;  // Ok: the call keeps its own
+  Call::Tone tone = Call::Tone::Ok;  // With Tone::Ok, the call keeps the tone that it has.
   bool is_remark = true;
 };
 
@@ -50,7 +50,8 @@ void tell_crash(Call& call, CrashMoment moment) {
 
 }  // namespace
 
-// A node that restarts counts its requests from 1 again, so the search ends at a restart.
+// Finds the request of each UnansweredCall event by its correlation id. A node that restarts counts
+// its requests from 1 again, so the backward search ends at a restart.
 CallFaults::CallFaults(const Model& model) : model_(model) {
   for (const Event& event : model.events) {
     const auto* missed = std::get_if<kafka::evidence::UnansweredCall>(&event.state);
@@ -76,7 +77,8 @@ CallFaults::CallFaults(const Model& model) : model_(model) {
 
 void CallFaults::apply(const Exchange& exchange, Call& call) const {
   if (call.is_unanswered) {
-    // Only the log can show what an unanswered request did. Outside a lab the answer may still come.
+    // Without a response, only the log can show a result, and only for records. Outside a lab, the
+    // response may still come.
     call.answer = call.records > 0 ? call.answer : "";
     remark_on_call(
         call, "no answer",

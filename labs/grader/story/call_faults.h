@@ -1,5 +1,5 @@
-// CallFaults: adds to a call what became of its request and its answer on the way: a planned fault,
-// a crash, a client that had left, a cut network.
+// CallFaults: adds to a story's Call what happened to its request or response on the way: a planned
+// fault, a crash, a client that had left, or a cut network.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,8 @@ class CallFaults {
 
  private:
   const Model& model_;
-  std::set<uint64_t> never_arrived_;  // frames whose answer the asking node did not get
+  // The frames whose response did not reach the node that had sent the request.
+  std::set<uint64_t> never_arrived_;
 };
 
 }  // namespace kraftlab

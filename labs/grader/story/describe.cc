@@ -22,8 +22,8 @@ std::string body_of(const Exchange& exchange, kafka::Direction direction,
                         as_bytes(body));
 }
 
-// "connection 7"; in a run on several nodes "node 2, connection 7", and which of its starts it was
-// (node_connection).
+// Returns "connection 7", or "node 2, connection 7" in a run on several nodes. A restarted node is
+// "node 2 (start 3)". node_connection() packs these numbers into the id.
 std::string shown_connection(uint64_t connection) {
   const int node = evidence::node_of(connection);
   if (node == 0) {

@@ -7,11 +7,11 @@
 
 namespace kraftlab {
 
-// One line for people: "frame 12  connection 3 (kcat)  Produce v9 -> ...".
+// Formats an exchange or an event for people: "frame 12  connection 3 (kcat)  Produce v9 ...".
 std::string describe(const Exchange& exchange);
 std::string describe(const Event& event);
 
-// The same exchange with both messages in full, as one line of JSON.
+// Formats an exchange as one line of JSON, with its request and response in full.
 std::string describe_json(const Exchange& exchange);
 std::string describe_json(const Deed& deed);
 std::string describe_json(const Event& event);

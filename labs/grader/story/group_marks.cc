@@ -19,7 +19,7 @@ namespace {
 using kafka::evidence::GroupMember;
 using kafka::evidence::PartitionsByTopic;
 
-// Clients make their member id of a name and a UUID.
+// Returns a member id without its trailing UUID.
 std::string shown_member(const std::string& id) {
   constexpr size_t uuid_length = 36;
   return id.size() > uuid_length + 1 && id[id.size() - uuid_length - 1] == '-'
@@ -36,7 +36,7 @@ std::string shown_cause(const std::string& what, const std::string& who) {
                                   : who + " " + what;
 }
 
-// "orders[0,1], payments[0]": what is in `now` and not in `before`.
+// Lists the partitions that are in `now` and not in `before`, as in "orders[0,1], payments[0]".
 std::string shown_gain(const PartitionsByTopic& before, const PartitionsByTopic& now) {
   std::vector<std::string> gained;
   for (auto [topic, partitions] : now) {
@@ -63,7 +63,8 @@ Mark generation_mark(const kafka::evidence::GroupState& group) {
           .members = group.assigned};
 }
 
-// Apache Kafka reports nothing, but the leader of a classic group says who reads what.
+// Derives a classic group's state from the assignments in its leader's SyncGroup. This is for
+// Apache Kafka, which records no group events.
 kafka::evidence::GroupState synced_group(const kafka::SyncGroupRequest& request) {
   kafka::evidence::GroupState group{.group = request.group_id, .generation = request.generation_id};
   for (const auto& given : request.assignments) {
@@ -104,7 +105,7 @@ void GroupMarks::take(const History& piece, std::span<const std::string> speaker
 void GroupMarks::note_members(const History& piece, std::span<const std::string> speakers) {
   constexpr size_t members_max = 10'000;
   if (members_.size() >= members_max) {
-    members_.clear();  // they are shown by their ids until they are heard again
+    members_.clear();  // Until their next join or heartbeat, members are shown by their ids.
   }
   const auto note = [&](const Exchange& exchange, const auto& request, const auto* response) {
     const std::string& speaker = speakers[exchange.frame - 1];
@@ -126,7 +127,8 @@ std::string GroupMarks::name_of(const std::string& member_id) const {
   return known != members_.end() ? known->second : shown_member(member_id);
 }
 
-// A live recording repeats what it said.
+// Returns a mark if the group has a new generation or its partitions have moved. A live recording
+// repeats group states, and a repeat gets no mark.
 std::optional<Mark> GroupMarks::changed(const GroupState& group) {
   const GroupState before = std::exchange(groups_[group.group], group);
   if (!group.exists || group.causes.empty() || group.generation == before.generation) {
@@ -139,7 +141,7 @@ std::optional<Mark> GroupMarks::changed(const GroupState& group) {
   return mark;
 }
 
-// A member of a consumer group got partitions, or was told to give some up.
+// Returns a mark if a member of a consumer group got partitions, or was told to give some up.
 std::optional<Mark> GroupMarks::moved(const GroupState& before, const GroupState& now) const {
   for (const GroupMember& member : now.assigned) {
     const auto known = std::ranges::find(before.assigned, member.id, &GroupMember::id);

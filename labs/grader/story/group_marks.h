@@ -14,7 +14,8 @@ namespace kraftlab {
 
 class GroupMarks {
  public:
-  // Adds the marks of the next piece of a recording. `speakers`: one for each exchange.
+  // Appends the marks for the next piece of a recording. `speakers` names the sender of each
+  // exchange (participants.h).
   void take(const History& piece, std::span<const std::string> speakers, std::vector<Mark>& marks);
 
  private:
@@ -25,8 +26,8 @@ class GroupMarks {
   std::optional<Mark> changed(const GroupState& group);
   std::optional<Mark> moved(const GroupState& before, const GroupState& now) const;
 
-  std::map<std::string, GroupState> groups_;    // as the broker reported them
-  std::map<std::string, std::string> members_;  // their names, by id
+  std::map<std::string, GroupState> groups_;  // Each group's state as the broker last reported it.
+  std::map<std::string, std::string> members_;  // The client's name for each member id.
 };
 
 }  // namespace kraftlab

@@ -1,8 +1,10 @@
-// LiveStory: tells a recording while it grows. Each piece gets a model of its own, so the work for an
-// entry does not grow with their number.
+// LiveStory: turns a growing recording into rows. The entries between two calls of take() are a
+// piece. Each piece gets a model of its own, so the work for an entry does not grow with the
+// recording.
 //
-// A row may come again with the same id, when more calls have folded into it. A request whose answer
-// has not come yet gets rows that are `is_unanswered`; later rows with its frame replace them.
+// A row may come again with the same id, when more calls have been merged into it. A request whose
+// response has not come yet gets rows that are `is_unanswered`; later rows with its frame replace
+// them.
 #pragma once
 
 #include <cstdint>
@@ -17,21 +19,25 @@ namespace kraftlab {
 
 class LiveStory {
  public:
-  // `frame`: of a request that can be read, its number (run_entries.h); else 0.
+  // Adds the recording's next entry. `frame` is the number of a request that can be decoded
+  // (run_entries.h), and 0 for any other entry.
   void add(const kafka::evidence::Entry& entry, uint64_t frame);
 
-  // The rows that are new or have grown since the last time.
+  // Returns the rows that are new or have grown since the last call.
   Result<std::vector<StoryRow>> take();
 
  private:
-  static constexpr size_t beat_calls_max = 1000;  // a row that grows is sent whole each time
-  static constexpr size_t open_max = 1000;        // acks=0 and killed nodes leave requests open
+  // Limits the calls that are merged into a row, because a row that grows is sent whole each time.
+  static constexpr size_t beat_calls_max = 1000;
+  // Limits the requests that await a response. With acks=0 or a killed node, none ever comes.
+  static constexpr size_t open_max = 1000;
 
-  using Place = std::pair<uint64_t, uint64_t>;  // connection, sequence
+  using Place = std::pair<uint64_t, uint64_t>;  // A request's connection id and sequence number.
   struct OpenRequest {
     uint64_t frame = 0;
-    uint64_t piece = 0;                           // the last that it is in
-    std::vector<kafka::evidence::Entry> entries;  // its connection, itself, its fault
+    uint64_t piece = 0;  // The number of the last piece that contains this request.
+    // The entries for the request's connection, the request itself, and its fault.
+    std::vector<kafka::evidence::Entry> entries;
   };
 
   void open(const kafka::evidence::Entry& request, uint64_t frame);
@@ -43,7 +49,7 @@ class LiveStory {
   std::map<Place, OpenRequest> open_;
   uint64_t pieces_ = 1;
   std::vector<kafka::evidence::Entry> piece_;
-  std::vector<uint64_t> frames_;  // of its requests
+  std::vector<uint64_t> frames_;  // The frame number of each request in `piece_`.
 };
 
 }  // namespace kraftlab

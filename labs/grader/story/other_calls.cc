@@ -15,7 +15,8 @@
 namespace kraftlab {
 namespace {
 
-// A part of a message. What this version of the message lacks is empty, or 0.
+// A field of a request or response in JSON. A field that this API version lacks reads as empty, or
+// 0.
 class WireField {
  public:
   explicit WireField(const Json* value) : value_(value) {}
@@ -64,7 +65,8 @@ std::string wire_topics(WireField topics) {
   return some_wire_names(names);
 }
 
-using WireErrors = std::map<int16_t, std::set<std::string>>;  // the topics that got each
+// The topics that got each error code.
+using WireErrors = std::map<int16_t, std::set<std::string>>;
 
 WireErrors wire_errors(const Json& response) {
   WireErrors errors;
@@ -191,8 +193,8 @@ Call worded_call(Call call, WireField request, WireField response) {
   return call;
 }
 
-// Of a Produce whose records the model does not have. A request that was cut has only the header of
-// its first batch.
+// Returns the calls for a Produce request whose records the model does not have. A request that was
+// recorded only in part has just the header of its first batch.
 std::vector<Call> unread_batches(const Call& like, WireField request, WireField response) {
   const auto place_of = [](WireField topic, WireField part) {
     return shown_place(topic.topic(), static_cast<int32_t>(part["index"].number()));
@@ -236,14 +238,17 @@ std::vector<Call> with_other_calls(std::vector<Call> calls, const Exchange& exch
     if (std::ranges::count(calls, error.first, &Call::error) > 0) {
       continue;
     }
-    std::erase_if(calls, [&](const Call& call) {  // the model knows only that it was asked
+    // The call with the error replaces those for which the model knows only the request.
+    std::erase_if(calls, [&](const Call& call) {
       return call.error == 0 && (call.object.empty() || topics.contains(call.object));
     });
     Call& call = calls.emplace_back(whole);
     call.set_error(error.first);
     if (like.api == kafka::ApiKey::Metadata && !topics.contains("")) {
       call.object = "about " + some_wire_names(topics);
-      call.facts.assign(call.rules.empty() ? 0 : 1, whole.answer);  // a rule on the addresses
+      // If a rule cites this request, keep the brokers' addresses visible, because the rule may be
+      // about them.
+      call.facts.assign(call.rules.empty() ? 0 : 1, whole.answer);
     } else if (call.verb == like.verb && !topics.contains("")) {
       call.object = some_wire_names(topics);
     }

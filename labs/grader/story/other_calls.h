@@ -1,5 +1,5 @@
-// The words for requests of which the model has no facts. They are read from the messages as JSON,
-// so an error is found in any API and version, wherever the answer has it.
+// Describes the requests for which the model has no facts. They are read as JSON, so an error code
+// is found in any API and version, wherever the response has it.
 #pragma once
 
 #include <vector>
@@ -9,8 +9,9 @@
 
 namespace kraftlab {
 
-// `calls` is what the model tells of the exchange. Adds a copy of `like` if that is nothing, and the
-// errors of the answer that the model does not have.
+// Completes `calls`, which describe what the model knows about the exchange. Adds a call for each
+// error in the response that they lack, and a call based on `like` if there would otherwise be
+// none.
 std::vector<Call> with_other_calls(std::vector<Call> calls, const Exchange& exchange,
                                    const Call& like, const MessageJson& messages);
 

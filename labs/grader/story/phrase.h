@@ -16,8 +16,9 @@ struct Phrase {
   explicit Phrase(std::string verbatim) : text(std::move(verbatim)) {}
   explicit Phrase(std::integral auto number) : text(std::to_string(number)) {}
 
-  std::string text;               // in English, with the arguments
-  const char* pattern = nullptr;  // null: the text has no translation
+  std::string text;  // The English text, with the arguments filled in.
+  // The template to translate, or null if the text has no translation.
+  const char* pattern = nullptr;
   std::vector<Phrase> arguments;  // one for each {} of the pattern
 };
 
@@ -28,7 +29,7 @@ Phrase phrase(const char* pattern, const Args&... arguments) {
   return phrase_of(pattern, {Phrase(arguments)...});
 }
 
-// Two sentences, one after the other.
+// Joins two sentences with a space.
 Phrase operator+(const Phrase& first, const Phrase& second);
 
 }  // namespace kraftlab

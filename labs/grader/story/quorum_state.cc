@@ -17,7 +17,7 @@ struct RecordWords {
   Phrase words = {};
 };
 
-// The records that do not fold into "routine".
+// Returns the weight and description of each type of metadata record that is not routine.
 std::vector<RecordWords> words_of_records(const std::string& subject) {
   using enum MetadataSpan::Weight;
   const Phrase topic = subject.empty() ? phrase("a topic") : Phrase(subject);
@@ -126,7 +126,9 @@ void QuorumReplay::append(QuorumMember& member, MetadataSpan span) {
   if (span.from >= span.to) {
     return;
   }
-  cut_spans(member.log, span.from);  // a part of a live recording repeats the end of the log
+  // Overlapping records are dropped, because each part of a live recording repeats the end of the
+  // log.
+  cut_spans(member.log, span.from);
   member.log_end = span.to;
   member.is_log_known = true;
   MetadataSpan* last = member.log.empty() ? nullptr : &member.log.back();

@@ -13,7 +13,7 @@ using kafka::evidence::RaftRole;
 using kafka::evidence::RaftVote;
 using MaybeStep = std::optional<QuorumStep>;
 
-// "node 2", "nodes 1, 2 and 3"
+// Returns a phrase such as "node 2" or "nodes 1, 2 and 3".
 Phrase named_voters(const std::vector<int32_t>& nodes) {
   if (nodes.size() < 2) {
     return phrase("node {}", fmt::format("{}", fmt::join(nodes, "")));
@@ -76,7 +76,7 @@ Phrase why_resigned(int node, const RaftRole& now) {
              : phrase("It is no longer a voter.");
 }
 
-// Of a node that is no candidate.
+// Explains why a node that is not a candidate has moved to a new epoch.
 Phrase why_new_epoch(const RaftRole& before, const RaftRole& now) {
   if (before.is == "resigned" && now.leader < 0 && now.vote < 0 && now.epoch == before.epoch + 1) {
     return phrase("A leader that has resigned cannot lead its epoch again, so it leaves epoch {}.",
@@ -191,7 +191,8 @@ QuorumStep step_of_vote(const QuorumReplay& state, int node, const RaftVote& vot
                      asker));
 }
 
-// Of the newest decision that a leader's new high watermark has passed.
+// Returns the step for the newest Decision record that the leader's high watermark has passed since
+// it was `before`.
 MaybeStep step_of_commit(const QuorumReplay& state, int node, int64_t before) {
   const std::vector<MetadataSpan>& log = state.members().at(node).log;
   const auto span = std::find_if(log.rbegin(), log.rend(), [&](const MetadataSpan& one) {

@@ -20,31 +20,33 @@
 namespace kraftlab {
 
 struct QuorumStep {
-  // action, start, ask, grant, refuse, outdated, candidate, lead, follow, resign, epoch, append,
-  // commit or truncate
+  // One of: action, start, ask, grant, refuse, outdated, candidate, lead, follow, resign, epoch,
+  // append, commit and truncate.
   std::string kind;
   Phrase what;         // "Node 3 votes for node 2 in epoch 2"
-  Phrase why = {};     // whole sentences
-  int node = -1;       // that acts
-  int candidate = -1;  // that has asked it for a vote
+  Phrase why = {};     // The explanation, in whole sentences.
+  int node = -1;       // The node that takes the step.
+  int candidate = -1;  // For a reply to a vote request, the node that asked.
   int64_t time_us = 0;
 
   bool is_bad() const { return kind == "resign" || kind == "truncate"; }
-  // A story (story_builder.h) has the elections and the truncations. It tells of leaders itself.
+  // Returns whether a run's story (story_builder.h) shows this step. It shows elections and
+  // truncations, and has marks of its own for new leaders.
   bool is_in_stories() const;
   Mark mark() const;
 };
 
-// Whether a node recorded this entry about the quorum.
+// Returns whether the entry is a node's event about the quorum.
 bool is_of_quorum(const kafka::evidence::Entry& entry);
-// Those entries and the deeds, in the order of time.
+// Returns the quorum's events and the recorded actions (deeds), in the order of time.
 std::vector<kafka::evidence::Entry> quorum_entries(std::span<const kafka::evidence::Entry> entries);
 
 class QuorumSteps {
  public:
   std::optional<QuorumStep> take(const kafka::evidence::Entry& entry);
   const QuorumReplay& state() const { return state_; }
-  // "node 2: follower in epoch 5, voted for node 1, log end 61"
+  // Returns one line for each node, such as "node 2: follower in epoch 5, voted for 1, log end 61,
+  // ...".
   std::vector<std::string> lines() const;
 
  private:
@@ -53,7 +55,8 @@ class QuorumSteps {
                                     const kafka::evidence::QuorumEvent& event);
 
   QuorumReplay state_;
-  std::set<std::pair<int, std::string>> told_;  // by the node that asks
+  // The requests and votes that have been shown, as the asking node and the step's text.
+  std::set<std::pair<int, std::string>> told_;
 };
 
 }  // namespace kraftlab

@@ -8,7 +8,7 @@
 namespace kraftlab {
 namespace {
 
-// A text without a translation, or [pattern, arguments...].
+// Returns a plain string for a phrase without a translation, and otherwise [pattern, arguments...].
 Json phrase_json(const Phrase& words) {
   if (words.pattern == nullptr) {
     return words.text;
@@ -103,7 +103,8 @@ std::shared_ptr<const std::string> quorum_step_text(const QuorumStep& step,
 
 }  // namespace
 
-// A node records the log that it starts with only after its start.
+// Updates the picture of a "start" step, because a node records its initial log only after it has
+// recorded its start.
 void QuorumTimeline::complete_start(const kafka::evidence::Entry& entry) {
   namespace evidence = kafka::evidence;
   if (!start_ || steps_.empty() || evidence::node_of(entry.connection) != start_->node) {

@@ -18,9 +18,11 @@ class QuorumTimeline {
  public:
   explicit QuorumTimeline(size_t steps_max) : steps_max_(steps_max) {}
 
-  // In the order of quorum_entries(). The oldest steps are dropped.
+  // Takes the next entry, in the order of quorum_entries(). Beyond `steps_max`, the oldest steps
+  // are dropped.
   void take(const kafka::evidence::Entry& entry);
-  // {"now": picture, "steps": those from that time on}; `now` is null if no node has recorded.
+  // Returns {"now": picture, "steps": the steps from `from_us` on}. `now` is null if no node has
+  // recorded an event.
   std::string json(int64_t from_us = 0) const;
 
  private:
@@ -29,7 +31,7 @@ class QuorumTimeline {
   size_t steps_max_;
   QuorumSteps teller_;
   std::optional<QuorumStep> start_;  // the newest step, if it is a node's start
-  // By time. A copy of the timeline shares the texts.
+  // Each step's time and JSON text, oldest first. A copy of the timeline shares the texts.
   std::deque<std::pair<int64_t, std::shared_ptr<const std::string>>> steps_;
 };
 

@@ -9,7 +9,8 @@ namespace kraftlab {
 namespace {
 
 constexpr int64_t beat_pause_us = 300'000;
-constexpr size_t beat_rows_max = 200;  // the page draws a beat as a whole
+// Limits the rows of a beat, because the page draws a beat as a whole.
+constexpr size_t beat_rows_max = 200;
 
 auto likeness_of(const Call& call) {
   return std::tie(call.who, call.scope, call.node, call.api, call.verb, call.facts, call.answer,
@@ -85,7 +86,8 @@ std::vector<StoryRow> RowMerger::take() {
   return taken;
 }
 
-// A live recording tells a call when its answer has come, so its time may be long past.
+// Returns whether the call belongs to the open beat. A live recording adds a call when its response
+// has come, so the call's time may be long past.
 bool RowMerger::continues_beat(const Call& call) const {
   const int64_t pause_us = call.time_us - open_.last_us;
   return open_.number != 0 && open_.calls < beat_calls_max_ &&

@@ -21,20 +21,21 @@ class RowMerger {
  public:
   explicit RowMerger(size_t beat_calls_max = SIZE_MAX) : beat_calls_max_(beat_calls_max) {}
 
-  // In the order of time.
+  // Adds the next call or mark. They must come in the order of time.
   void add(Moment moment);
-  // A beat of its own that does not end the open one: for a row that will be replaced.
+  // Adds a row in a beat of its own, without ending the open beat. This suits a row that will be
+  // replaced.
   void add_aside(Moment moment);
-  // The rows that are new or have grown since the last time, by id.
+  // Returns the rows that are new or have grown since the last call, ordered by id.
   std::vector<StoryRow> take();
 
  private:
   struct Beat {
-    uint64_t number = 0;  // 0: none is open
+    uint64_t number = 0;  // The beat's number, or 0 if no beat is open.
     int64_t last_us = 0;
     size_t calls = 0;
     bool is_routine = false;
-    std::multimap<std::string, uint64_t> rows;  // their ids, by object
+    std::multimap<std::string, uint64_t> rows;  // The ids of the beat's rows, by Call::object.
   };
 
   bool continues_beat(const Call& call) const;
@@ -45,7 +46,8 @@ class RowMerger {
   uint64_t beats_ = 0;
   uint64_t ids_ = 0;
   Beat open_;
-  std::map<uint64_t, StoryRow> rows_;  // those of the open beat, and those not taken yet
+  // The rows of the open beat, and those that take() has not returned yet, by id.
+  std::map<uint64_t, StoryRow> rows_;
   std::set<uint64_t> changed_;
 };
 

@@ -10,7 +10,8 @@
 namespace kraftlab {
 namespace {
 
-// Every correct client gets these: it asks again or creates the topic, and then it works.
+// Returns whether the error is one that every correct client gets. The client retries or creates
+// the topic, and then succeeds.
 bool only_asks_to_repeat(kafka::ApiKey api, kafka::ErrorCode code) {
   using enum kafka::ErrorCode;
   return code == CoordinatorLoadInProgress || code == CoordinatorNotAvailable ||
@@ -79,7 +80,7 @@ void Call::set_error(int16_t code) {
   const auto named = static_cast<kafka::ErrorCode>(code);
   error = code;
   answer = kafka::name(named);
-  // Nodes learn of new leaders and epochs from such errors.
+  // An error between nodes is normal, because that is how they learn of new leaders and epochs.
   tone = is_by_node() || only_asks_to_repeat(api, named) ? Tone::Wait : Tone::Error;
   if (!asks_offsets) {
     first = next = -1;

@@ -20,72 +20,77 @@ namespace kraftlab {
 struct Call {
   enum class Tone : uint8_t {
     Ok,
-    Wait,    // the answer comes later, or is an error that only makes a client ask again,
-             // or create a topic
-    Known,   // a retry that the broker recognized
-    Error,   // this one and the following went wrong
-    Lost,    // the answer did not arrive
-    Silent,  // there was no answer, or the program crashed
-    Twice,   // a retry that was stored again
+    // The response comes later, or is an error that only makes a client retry or create a topic.
+    Wait,
+    Known,   // The broker recognized the request as a retry.
+    Error,   // Error and the tones after it mean that something went wrong.
+    Lost,    // The response did not arrive.
+    Silent,  // There was no response, or the program crashed.
+    Twice,   // The broker stored a retry as a duplicate.
   };
 
   std::vector<uint64_t> frames;
   int64_t time_us = 0;
-  int64_t last_us = 0;  // of the last request
-  int64_t end_us = 0;   // of the last answer
-  std::string who;      // participants.h
-  int node = 0;         // that was asked
+  int64_t last_us = 0;  // The time of the row's last request.
+  int64_t end_us = 0;   // The time of the row's last response.
+  std::string who;      // The sender, as participants.h names it.
+  int node = 0;         // The node that received the request.
   kafka::ApiKey api = kafka::ApiKey::Produce;
-  std::string scope;  // what else folded calls have in common: process, group, producer id
+  // What else must be equal for calls to be merged: the process, the group and the producer id.
+  std::string scope;
 
   std::string verb;
   std::string object;
-  int64_t records = 0;    // of a Produce
-  int64_t sequence = -1;  // of its first record; -1: not idempotent
+  int64_t records = 0;  // The number of records in a Produce request.
+  // The first record's sequence number, or -1 if the producer is not idempotent.
+  int64_t sequence = -1;
   std::vector<std::string> facts;
   std::string answer;
-  int64_t first = -1;  // the offsets from `first` to before `next`; -1: none
+  int64_t first = -1;  // The call's offsets are [first, next). Both are -1 if it has none.
   int64_t next = -1;
-  bool asks_offsets = false;   // the request names them, not the answer
-  bool is_open_ended = false;  // the evidence has only the beginning: `next` is an upper bound
+  bool asks_offsets = false;  // Whether the offsets come from the request instead of the response.
+  // Whether `next` is only an upper bound, because the evidence has only the message's beginning.
+  bool is_open_ended = false;
   std::string remark;
   int16_t error = 0;
   Tone tone = Tone::Ok;
 
-  std::string fault;               // the planned fault that it set off, in a few words
-  std::vector<std::string> rules;  // whose findings hold its frame
-  uint64_t retry_of = 0;           // a frame
+  std::string fault;               // The planned fault that the request triggered, in a few words.
+  std::vector<std::string> rules;  // The ids of the rules whose findings cite this request.
+  uint64_t retry_of = 0;           // The frame of the request that this one retries, or 0.
   bool is_retried = false;
-  bool is_routine = false;     // hidden until the reader asks for it
-  bool is_notable = false;     // it never folds
-  bool is_late = false;        // it is only the answer; an earlier row has the request
-  bool is_unanswered = false;  // a live recording tells it again if the answer comes
+  bool is_routine = false;  // A routine call is hidden until the reader asks for it.
+  bool is_notable = false;  // A notable call is never merged with others.
+  // Whether this row has only a late response, whose request is in an earlier row.
+  bool is_late = false;
+  // Whether the request has no response. A live recording replaces the row if one comes.
+  bool is_unanswered = false;
 
   bool is_by_node() const { return who.starts_with('n'); }
   bool went_wrong() const { return tone >= Tone::Error; }
   bool stands_alone() const {
     return is_notable || !fault.empty() || !rules.empty() || retry_of != 0 || is_retried;
   }
-  // Does nothing for code 0.
+  // Makes the error the call's result, and sets its tone. Does nothing for code 0.
   void set_error(int16_t code);
   std::vector<std::string> shown_facts() const;
   std::string shown_answer() const;
 };
 
-// What happened without a client's request.
+// A row for an event that is not a client's request, such as a killed node.
 struct Mark {
   int64_t time_us = 0;
   std::string text;           // "Node 1 is killed"
-  std::string more;           // "epoch 3 · in sync: node 2"
-  std::string icon = "note";  // or dead, cut, start, lead, vote, sync, group, denied
+  std::string more;           // Details, such as "epoch 3 · in sync: node 2".
+  std::string icon = "note";  // One of: note, dead, cut, start, lead, vote, sync, group and denied.
   bool is_bad = false;
   bool is_minor = false;
-  bool is_planned = false;  // a lab did it on purpose
-  std::string command;      // that would allow what was denied
+  bool is_planned = false;  // Whether a lab caused the event on purpose.
+  std::string command;      // For a denial, the command that would grant the access.
   std::vector<std::string> list;
-  std::vector<std::string> killed;  // the speakers of a program that was killed
+  std::vector<std::string> killed;  // The names under which a killed program had sent requests.
   std::string group;
-  // Of a group's new generation:
+  // The next three fields describe a group's new generation.
   int32_t generation = 0;
   std::string word;  // "generation 4", "epoch 4"
   std::vector<kafka::evidence::GroupMember> members;
@@ -95,7 +100,9 @@ using Moment = std::variant<Call, Mark>;
 
 struct StoryRow {
   uint64_t id = 0;
-  uint64_t beat = 0;  // what the cursor steps over; only inside a beat is the order given up
+  // The group of rows that the page's cursor passes in one step (row_merger.h). Rows may be out of
+  // time order only within a beat.
+  uint64_t beat = 0;
   Moment moment;
 
   const Call* call() const { return std::get_if<Call>(&moment); }
@@ -104,12 +111,12 @@ struct StoryRow {
 
 int64_t time_of_moment(const Moment& moment);
 
-// "orders[0]"
+// Formats a partition as in "orders[0]".
 std::string shown_place(const std::string& topic, int32_t partition);
-// "40–49"
+// Formats the offsets [first, next) as in "40–49".
 std::string shown_offsets(int64_t first, int64_t next);
 
-// notes/manual/http_api.md lists the fields.
+// Returns the row as JSON. notes/manual/http_api.md lists the fields.
 Json row_json(const StoryRow& row);
 
 }  // namespace kraftlab

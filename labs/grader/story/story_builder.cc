@@ -14,10 +14,14 @@
 namespace kraftlab {
 namespace {
 
-constexpr int64_t late_answer_us = 100'000;    // much may happen meanwhile
-constexpr size_t batch_attempts_max = 20'000;  // that a live recording remembers
+// A Produce response that takes longer than this gets a row of its own, because much may happen in
+// between.
+constexpr int64_t late_answer_us = 100'000;
+// The most batch attempts that a live recording remembers in order to recognize retries.
+constexpr size_t batch_attempts_max = 20'000;
 
-// A fetch waits for records, so it is told when they come.
+// Returns a Call with the fields that every API has. A fetch waits for records, so it gets the time
+// of its response.
 Call blank_call(const Exchange& exchange, const Fact& fact) {
   Call call{.node = fact.node, .api = static_cast<kafka::ApiKey>(exchange.header.api_key)};
   const bool waits = call.api == kafka::ApiKey::Fetch || call.api == kafka::ApiKey::ShareFetch;
@@ -29,7 +33,7 @@ Call blank_call(const Exchange& exchange, const Fact& fact) {
   return call;
 }
 
-// Leaves only the request in `call`.
+// Splits a call in two: returns a row for the response, and leaves only the request in `call`.
 Call split_late_answer(Call& call) {
   call.is_notable = true;
   Call late = call;
@@ -51,14 +55,16 @@ bool is_preparation(const Model& model, const Fact& fact) {
   return fact.sender == Sender::Grader && model.end && fact.arrived_us < model.end->began_us;
 }
 
-// During a run, the grader starts a new producer for each write.
+// Returns whether the call is the grader's routine work: the run's preparation, or the
+// InitProducerId of the new producer that it starts for each write.
 bool is_graders_routine(const Model& model, const Call& call, const Fact& fact) {
   return is_preparation(model, fact) ||
          (fact.sender == Sender::Grader && call.api == kafka::ApiKey::InitProducerId);
 }
 
-// Health checks and the console's status panel repeat DescribeQuorum, also during an election. In
-// a lab, it is a step of the learner's program.
+// Returns whether the call is a routine DescribeQuorum, which health checks and the console's
+// status panel repeat even during an election. In a lab, that request is a step of the learner's
+// program, and so is not routine.
 bool is_quorum_check(const Model& model, const Call& call) {
   const kafka::ErrorCode error{call.error};
   return model.run.lab.empty() && call.api == kafka::ApiKey::DescribeQuorum && call.fault.empty() &&
@@ -114,7 +120,8 @@ void note_retried_calls(std::deque<Moment>& moments) {
   }
 }
 
-// In the order of their first rows, except that "packer-2" follows "packer-1".
+// Returns the clients' names in the order of their first rows, except that numbered names stay
+// together: "packer-2" follows "packer-1".
 std::vector<std::string> clients_in_rows(const std::vector<StoryRow>& rows) {
   std::map<std::string, size_t> stems;
   std::set<std::tuple<size_t, size_t, std::string>> sorted;
@@ -155,7 +162,8 @@ std::vector<Mark> StoryBuilder::take_quorum_marks() {
   return marks;
 }
 
-// A vote, or a request that reached a controller after its epoch had ended.
+// Returns whether the quorum's marks already cover this call: a vote, or a request that reached a
+// controller after its epoch had ended.
 bool StoryBuilder::is_told_by_quorum(const Exchange& exchange, const Call& call) const {
   using enum kafka::ErrorCode;
   const kafka::ErrorCode error{call.error};

@@ -25,19 +25,20 @@
 
 namespace kraftlab {
 
-// The rules whose findings hold each frame.
+// For each frame, the ids of the rules whose findings cite it.
 using RulesByFrame = std::map<uint64_t, std::vector<std::string>>;
 
 class StoryBuilder {
  public:
   explicit StoryBuilder(const RunData& run) : marks_(!run.nodes.empty(), run.acts) {}
 
-  // Each entry of a piece, before the piece is told: a model has neither the ends of connections
-  // nor the events of the quorum.
+  // Call this for each entry of a piece before tell(), because a model has neither the times of
+  // disconnections nor the quorum's events.
   void note(const kafka::evidence::Entry& entry);
 
-  // Tells the next piece of a recording, in the order of time. `frames` are the numbers of its
-  // exchanges in the whole recording; none: the piece is the whole.
+  // Calls `told` for each call and mark of the recording's next piece, in the order of time.
+  // `frames` are the numbers of the piece's exchanges in the whole recording, or empty if the piece
+  // is the whole recording.
   void tell(const Model& piece, std::span<const uint64_t> frames, const RulesByFrame& rules,
             const std::function<void(Moment)>& told);
 
@@ -50,19 +51,22 @@ class StoryBuilder {
   BatchAttempts attempts_;
   MarkReader marks_;
   QuorumSteps quorum_;
-  std::vector<kafka::evidence::Entry> noted_;  // for quorum_
+  std::vector<kafka::evidence::Entry> noted_;  // The entries that `quorum_` has not taken yet.
 };
 
 struct Story {
-  std::vector<std::string> clients;  // their names, in the order of their letters
+  // The clients' names, in the order in which letters are assigned to them.
+  std::vector<std::string> clients;
   std::vector<StoryRow> rows;
 };
 
-// Only a recording that is of no lab, or of several voters, needs its `entries`.
+// Returns the story of a whole recording. `entries` are needed only if the recording is not of a
+// lab, or has several voters.
 Story story_of(const Model& model, std::span<const Finding> findings,
                std::span<const kafka::evidence::Entry> entries = {});
 
-// Leaves topics, writes, reads and what went wrong: the other requests become routine.
+// Simplifies a story to topic creations, writes, reads and what went wrong. The other requests
+// become routine, which hides them.
 void make_plain(Story& story);
 
 }  // namespace kraftlab

@@ -31,7 +31,8 @@ bool fits_traffic_model(const kafka::ProduceRequest& request) {
 }  // namespace
 
 Model model_of_traffic(kafka::evidence::History seen) {
-  std::map<uint64_t, std::string> withheld;  // requests, by frame
+  // The bodies of large Produce requests by frame, which are set aside while the model is built.
+  std::map<uint64_t, std::string> withheld;
   for (Exchange& exchange : seen.exchanges) {
     const auto request = request_in<kafka::ProduceRequest>(exchange);
     if (request && !fits_traffic_model(*request)) {

@@ -1,6 +1,6 @@
-// The model of a recording that is of no lab. It may be of a load test, whose compressed batches
-// would fill the memory as records. So this model lacks the records of large Produce requests, and
-// the story tells those from their batch headers (other_calls.h).
+// Returns the model of a recording that is not of a lab. It may be of a load test, whose
+// decompressed records would fill the memory. So this model lacks the records of large Produce
+// requests, and the story describes those from their batch headers (other_calls.h).
 #pragma once
 
 #include "labs/grader/model/model.h"

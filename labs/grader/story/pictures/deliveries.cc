@@ -30,7 +30,7 @@ int delivery_count_limit(const RunData& run) {
   return limit;
 }
 
-// The states of one record, as in broker/core/share/share_partition.h.
+// Follows one record through the delivery states of broker/core/share/share_partition.h.
 class RecordDeliveries {
  public:
   explicit RecordDeliveries(const Model& model) : model_(model) {}
@@ -46,7 +46,8 @@ class RecordDeliveries {
 
   void take(const AcknowledgedRange& range) {
     const int64_t now_us = range.arrived_us;
-    if (range.error != 0) {  // else the broker has confirmed that the lock still held
+    // The lock may have expired, unless a successful acknowledgement proves that it still held.
+    if (range.error != 0) {
       expire(now_us);
     }
     if (range.error > 0 && !changes_.empty()) {
@@ -101,7 +102,8 @@ class RecordDeliveries {
   }
 
   void unlock(int64_t now_us, const char* state) {
-    constexpr int64_t head_start_us = 100'000;  // a lock begins before its answer is recorded
+    // A tolerance, because a lock begins before its ShareFetch response is recorded.
+    constexpr int64_t head_start_us = 100'000;
     change(now_us, 0, state,
            now_us + head_start_us >= expires_us_ ? "lock expired" : "session ended");
     holder_ = nullptr;

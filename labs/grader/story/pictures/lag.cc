@@ -39,7 +39,9 @@ Json lag_by_group(const Model& model, const std::string& topic, const std::vecto
   }
   std::map<std::string, std::map<int32_t, OffsetsByTime>> commits;
   for (const Environment& act : model.run.acts) {
-    if (act.contains("GROUP")) {  // it lags even if the program commits as another group
+    // The lab's group is always shown, because it lags even if the program commits as another
+    // group.
+    if (act.contains("GROUP")) {
       commits.try_emplace(act.at("GROUP"));
     }
   }

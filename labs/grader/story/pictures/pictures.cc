@@ -13,7 +13,8 @@ Json excerpt(const std::optional<std::string>& text) {
     return text ? Json(*text) : Json();
   }
   size_t end = bytes_max;
-  while (end > 0 && ((*text)[end] & 0xC0) == 0x80) {  // inside a UTF-8 character
+  // Do not cut inside a UTF-8 character.
+  while (end > 0 && ((*text)[end] & 0xC0) == 0x80) {
     --end;
   }
   return text->substr(0, end) + "…";

@@ -19,7 +19,7 @@
 
 namespace kraftlab {
 
-// An array of objects, each with its `kind`.
+// Returns the run's pictures as an array of objects, each with its `kind`.
 nlohmann::ordered_json pictures_of(const Model& model);
 
 }  // namespace kraftlab

@@ -54,7 +54,8 @@ class BrokerClock {
     return next == ahead_ms_.begin() ? 0 : std::prev(next)->second;
   }
 
-  std::map<int64_t, int64_t> ahead_ms_;  // from this time on
+  // Maps the time of each clock jump to how far the broker's clock is ahead after it.
+  std::map<int64_t, int64_t> ahead_ms_;
 };
 
 // Finds the moment at which each record of a partition was removed.
@@ -135,8 +136,9 @@ class SegmentedLog {
     }
   }
 
-  // A tombstone stays for delete.retention.ms after the first cleaning that passes it. The broker
-  // reports only a cleaning's end: the grader lets it end before the clock jumps (run/calendar.h).
+  // Marks the records before `offset` that this compaction removes. A tombstone stays for
+  // delete.retention.ms after the first compaction that passes it. The broker reports only a
+  // compaction's end, and the grader waits for that end before the clock jumps (run/calendar.h).
   void compact_before(int64_t offset, const Event& event) {
     const std::string setting =
         model_.config_of(name_.topic, event.after_frame + 1)["delete.retention.ms"];
@@ -171,7 +173,8 @@ class SegmentedLog {
   const BrokerClock& clock_;
   kafka::TopicPartition name_;
   std::vector<const Record*> records_;
-  std::map<const Record*, std::pair<int64_t, const char*>> removed_;  // when, and by what
+  // When each record was removed, and the cause, such as "retention".
+  std::map<const Record*, std::pair<int64_t, const char*>> removed_;
   std::map<const Record*, int64_t> delete_horizons_ms_;
   LogState last_;
   int64_t last_us_ = 0;
@@ -181,10 +184,11 @@ class SegmentedLog {
 
 void add_segments(Json& pictures, const Model& model) {
   if (model.run.nodes.size() > 1) {
-    return;  // each replica has its own segments
+    return;  // A cluster gets no such picture, because each replica has its own segments.
   }
   const BrokerClock clock(model);
-  // When days pass, the program's own topic matters even if it has lost nothing.
+  // The partitions to show. If the broker's clock has moved, a topic that the program created is
+  // shown even if it has lost no record.
   std::set<PartitionName> shown;
   for (const Record& record : model.records) {
     const bool is_own = std::ranges::count(model.run.topics, record.topic, &TopicPlan::name) == 0;

@@ -49,7 +49,8 @@ class RowVersions {
   }
 
   Json rows_ = Json::array();
-  std::map<std::pair<TableSnapshot::Row, int>, size_t> present_;  // each copy of a row, in rows_
+  // For each row of the last snapshot and the number of its copy, the index in `rows_`.
+  std::map<std::pair<TableSnapshot::Row, int>, size_t> present_;
   std::map<std::string, size_t> places_;
 };
 
@@ -81,10 +82,12 @@ void add_topic_tables(Json& tables, const Model& model) {
   }
 }
 
-// Data reaches its source first, so the time of a table's median row shows its place in the flow.
+// Sorts the tables by the time of their median row. Data reaches its source first, so that is the
+// order in which data flows through them.
 Json in_order_of_flow(Json tables) {
   for (Json& table : tables) {
-    std::map<int64_t, int64_t> inserted_us;  // by place
+    // When each row was first inserted, by the row's `place`.
+    std::map<int64_t, int64_t> inserted_us;
     for (const Json& row : table["rows"]) {
       inserted_us.try_emplace(row["place"].get<int64_t>(), row["time_us"].get<int64_t>());
     }

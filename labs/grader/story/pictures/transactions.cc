@@ -55,7 +55,8 @@ class WorkerItems {
   }
 
  private:
-  // The first act with the same variables; 0: not known.
+  // Returns the number of the first program with the same variables as this one, or 0 if the
+  // program is unknown.
   int worker_of(int program) const {
     const auto& acts = model_.run.acts;
     const auto act = static_cast<size_t>(program) - 1;
@@ -126,8 +127,9 @@ class WorkerItems {
 
   void add_faults() {
     for (Crash crash : model_.crashes) {
-      crash.arrived_us = std::max(crash.arrived_us, crash.handled_us);  // a Fetch may wait long
-      // The transaction's own item says what an EndTxn ends.
+      // The crash is drawn when the response was ready, because a Fetch may wait for a long time.
+      crash.arrived_us = std::max(crash.arrived_us, crash.handled_us);
+      // The label "EndTxn" needs no details, because the transaction's own item shows them.
       const std::string step = crash.step.starts_with("EndTxn") ? "EndTxn" : crash.step;
       add_fault(crash, (crash.is_after ? "crashes after " : "crashes before ") + step);
     }
@@ -147,7 +149,7 @@ class WorkerItems {
 
   const Model& model_;
   std::map<const Record*, int64_t> also_at_;
-  std::map<int, Json> items_;  // by worker; only those that have a transaction
+  std::map<int, Json> items_;  // The items of each worker that has a transaction.
 };
 
 }  // namespace
