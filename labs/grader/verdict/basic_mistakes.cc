@@ -43,7 +43,8 @@ Message advice_for_value(const Model& model, const ExpectedTopic& wanted, const 
   return nearest_expected(model, wanted, record);
 }
 
-// A queue that is not flushed loses the end of a partition, and leaves no gap before it.
+// Returns advice if a value is missing although a later one was sent. A forgotten flush cannot
+// explain that, because it loses only the end of a partition.
 Message advice_for_gap(const Model& model, const ExpectedTopic& wanted) {
   constexpr size_t pattern_min = 3;
   std::vector<size_t> missing;
@@ -103,7 +104,8 @@ Message nearest_expected(const Model& model, const ExpectedTopic& wanted, const 
   const auto head = [&](const auto& one) {
     return one.value.value_or("").substr(0, compared_bytes);
   };
-  // Among the records of its own key, the next one is the one that the program should have sent.
+  // Ranks the missing records. The first one with the same key wins, because the program should
+  // have sent it next. After that, the edit distance of the values decides.
   std::vector<std::tuple<bool, size_t, size_t>> ranked;
   for (const Difference& one : differences(model, wanted)) {
     if (one.kind == Difference::Kind::Missing) {

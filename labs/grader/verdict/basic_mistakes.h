@@ -9,36 +9,39 @@
 
 namespace kraftlab {
 
-// For a surplus record without a known cause: the missing record that it resembles most, and the
-// field that differs.
+// Returns advice for a surplus record without a known cause. It names the most similar missing
+// record, and the field that differs.
 Message nearest_expected(const Model& model, const ExpectedTopic& wanted, const Record& record);
 
-// From what became of the last attempt to send it, or from what a stuck program did last. Empty if
-// nothing shows why it is missing.
+// Returns advice for a missing record, based on the last attempt to send it, or on what a stuck
+// program did last. The advice is empty if nothing shows why the record is missing.
 Message advice_for_missing(const Model& model, const ExpectedTopic& wanted,
                            const ExpectedRecord& missing);
 
-// The failure of a record that the broker rejected for its acks, such as acks=2.
+// Returns a failure if the broker rejected the record for an invalid acks value, such as acks=2.
 std::optional<Finding> invalid_acks(const Record& record, const Message& expected);
 
-// Gives advice for any difference of an output whose values the program only passes on.
+// Sets the finding's advice for any difference in an output topic whose values the program only
+// passes on.
 void diagnose_producer(const Model& model, const ExpectedTopic& wanted,
                        const Difference& difference, Finding& finding);
 
-// The program has sent nothing, because it reads `input` first and has not got past that.
+// Returns whether the program has sent nothing because it never finished reading the topic `input`.
 bool is_still_reading(const Model& model, std::string_view input);
 
-// Both are about a topic of one partition that the grader has filled with the list of its name.
+// These check that the program fetched from the topic, and that it received every record. The topic
+// must have one partition, which the grader has filled from the run's list with the same name.
 Finding check_fetched(const Model& model, const std::string& topic, const Message& expected);
 Finding check_all_delivered(const Model& model, const std::string& topic, const Message& expected);
 
-// A client fetches more than one poll returns, so only the program's copies and commits show how many
-// records it has taken from such a topic.
+// How many records a program has taken from an input topic that it did not finish. A client fetches
+// more than one poll returns, so only the program's output and commits show that number.
 struct PartialRead {
   int64_t count = 0;
-  Message proof = {};  // that it took no more; empty: it may have
+  // The evidence that the program took no more records. It is empty if the program may have.
+  Message proof = {};
 };
-// None unless the copies and commits stop before the topic's end.
+// Returns nullopt unless the program's output and commits stop before the topic's end.
 std::optional<PartialRead> partial_read(const Model& model, const std::string& topic);
 
 }  // namespace kraftlab

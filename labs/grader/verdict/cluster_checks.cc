@@ -45,7 +45,8 @@ Message sending_task(const Model& model, const std::string& topic, const Sending
              model.run.acts.at(static_cast<size_t>(step.act - 1)).at("STEP"), step.list, topic);
 }
 
-// A record that the leader has only appended is not missing from its log, but may still be lost.
+// Returns the failure for a record that was never acknowledged. Such a record may be in the
+// leader's log, but can still be lost.
 Finding unconfirmed_failure(const Record& last, const Message& expected) {
   const Message answer = last.error > 0
                              ? verbatim(kafka::name(static_cast<kafka::ErrorCode>(last.error)))

@@ -16,34 +16,38 @@
 
 namespace kraftlab {
 
-// A failure if no cluster was started, because of a line in cluster.properties.
+// Returns a failure if no cluster was started because of a line in cluster.properties.
 std::optional<Finding> refused_settings(const Model& model, const Message& expected);
 
-// Each node writes a file of its own. That moment is so long ago that none of the files lacks it.
+// Returns whether that time is so long ago that every node's evidence file has reached it. Each
+// node writes a file of its own.
 bool is_recorded_by_all(const Model& model, int64_t time_us);
 
-int64_t act_started_us(const Model& model, int act);  // INT64_MAX: the evidence has no start
-// Its program has ended by itself, and nothing that it left in the background sends requests.
+// Returns when program `act` started, or INT64_MAX if the evidence has no such start.
+int64_t act_started_us(const Model& model, int act);
+// Returns whether program `act` has exited by itself, and nothing that it left in the background
+// still sends requests.
 bool act_is_over(const Model& model, int act);
 
-// For a run without faults: each act starts when the one before is over. The act `service` never
-// ends, so nothing waits for it.
+// Returns the actions that start each program when the one before has ended, for a run without
+// faults. The program with the number `service` never ends, so nothing waits for it.
 std::vector<Action> acts_in_turn(const Model& model, int service = 0);
 
-// In this act, the program sends the lines of a list.
+// A step of a lab in which one program sends the lines of one of the run's lists.
 struct SendingStep {
-  int act = 0;  // from 1
+  int act = 0;  // The program's number, from 1.
   std::string list;
-  int64_t began_us = 0;  // INT64_MAX: it has not begun
+  int64_t began_us = 0;  // When the step began, or INT64_MAX if it has not begun.
 };
 
 struct SteppedTopic {
   std::string topic;
   std::vector<SendingStep> steps;
-  bool may_lose = false;  // a new leader may lack its records, and acks=0 is enough
+  // Whether records may be lost: a new leader may lack them, and acks=0 is enough.
+  bool may_lose = false;
 };
 
-// The leader has confirmed each line of the list.
+// Returns whether the leader has acknowledged a record for each line of the list.
 bool is_written(const Model& model, const SteppedTopic& wanted, const std::string& list);
 
 // Fails with a record that is not listed, or that repeats an acknowledged one. A repeat after an error
@@ -51,10 +55,11 @@ bool is_written(const Model& model, const SteppedTopic& wanted, const std::strin
 Finding check_no_surplus(const Model& model, const ExpectedTopic& wanted, const Message& expected,
                          const Message& advice);
 
-// The closed outcome of the topic: each line is sent in its step, confirmed and kept in order, and no other.
+// Checks the topic's whole content: each line is sent in its step, acknowledged and kept in order,
+// and there is no other record.
 Finding check_steps(const Model& model, const SteppedTopic& wanted, const Message& expected);
 
-// As check_scope(). A program may also change this one setting for all brokers.
+// Works as check_scope(), but also allows a program to change `setting` for the brokers.
 Finding check_cluster_scope(const Model& model, Scope scope, std::string_view setting);
 
 }  // namespace kraftlab

@@ -22,14 +22,15 @@ bool carries(const Record& record, const ExpectedTopic& wanted, const ExpectedRe
          wanted.compared(record.value) == wanted.compared(expected.value);
 }
 
-// Whether that name is a misspelling of one of the lab's other topics.
+// Returns whether `name` is a misspelling of one of the lab's topics other than `topic`.
 bool is_meant_for_other(const Model& model, const std::string& name, std::string_view topic) {
   return std::ranges::any_of(model.run.topics, [&](const TopicPlan& other) {
     return other.name != topic && diagnoses::is_similar_name(name, other.name);
   });
 }
 
-// A name that the broker refused, however little it resembles the right one.
+// Reports a topic name that the program used instead of `topic` and that the broker refused,
+// however little it resembles the right name.
 Message refused_name(const Model& model, std::string_view topic) {
   if (!model.sent(topic).empty()) {
     return {};
@@ -45,8 +46,9 @@ Message refused_name(const Model& model, std::string_view topic) {
   return {};
 }
 
-// Where the program sent a record that it never sent to its topic. Among several programs, one may
-// rightly write to a topic of the lab what another should pass on.
+// Reports the wrong topic to which the program sent a missing record. With several programs, the
+// lab's own topics do not count, because one program may rightly write there what another should
+// pass on.
 Message other_destination(const Model& model, const ExpectedTopic& wanted,
                           const ExpectedRecord& missing) {
   const auto is_carrier = [&](const Record& record) { return carries(record, wanted, missing); };
@@ -63,7 +65,8 @@ Message other_destination(const Model& model, const ExpectedTopic& wanted,
   return {};
 }
 
-// With `sign`, or else with any name that the program used instead of `topic`.
+// Explains in `finding` that the program used a wrong topic name, and returns whether it did.
+// `sign` describes the evidence; if it is empty, the model is searched for a wrong name.
 bool diagnose_wrong_topic(const Model& model, std::string_view topic, Message sign,
                           Finding& finding) {
   sign = sign.empty() ? misspelling_of(model, topic) : sign;
@@ -76,8 +79,9 @@ bool diagnose_wrong_topic(const Model& model, std::string_view topic, Message si
   return !sign.empty();
 }
 
-// A framework's error handler does check the result. It may pass the failed record on to a topic that
-// it has made up, or skip it after some attempts. Empty: the run shows neither.
+// Returns advice for a program whose framework has an error handler, which does check the result.
+// The handler may pass the failed record on to a topic of its own, or skip it after some attempts.
+// The advice is empty if the run shows neither.
 Message advice_on_error_handler(const Model& model, const Fact& rejected) {
   const auto diverted = std::ranges::find_if(model.records, [&](const Record& record) {
     return record.by_program() && record.frame > rejected.frame && record.offset >= 0 &&
@@ -105,7 +109,8 @@ Message advice_on_error_handler(const Model& model, const Fact& rejected) {
                              : Message();
 }
 
-// For a program that has exited after the error, but has committed on its way out. Otherwise empty.
+// Returns advice if the program exited after the rejection, but committed an offset on its way out.
+// Otherwise the advice is empty.
 Message advice_on_commit_at_exit(const Model& model, const Fact& rejected) {
   const auto follows = [&](const Fact& one) {
     return one.incarnation == rejected.incarnation && one.arrived_us >= rejected.answered_us;
@@ -179,15 +184,16 @@ Message misspelling_of(const Model& model, std::string_view topic) {
 Message advice_for_failed_write(const Model& model) {
   const bool is_idempotent = std::ranges::any_of(
       model.records, [](const Record& one) { return one.by_program() && one.producer_id >= 0; });
-  if (is_idempotent &&
-      model.client == Client::Aiokafka) {  // it leaves a gap in its sequence numbers
+  // After a rejection, aiokafka leaves a gap in its sequence numbers.
+  if (is_idempotent && model.client == Client::Aiokafka) {
     return msg(
         "check the result of each record: {}. After a rejection, this client's idempotent producer "
         "can fail each write to that partition. Send the record again with a new producer, or end "
         "the program",
         terms::delivery_report);
   }
-  if (is_idempotent && model.client == Client::KafkaPython) {  // it takes the rejection as fatal
+  // kafka-python treats a rejection as fatal for the producer.
+  if (is_idempotent && model.client == Client::KafkaPython) {
     return msg(
         "check the result of each record: {}. After a rejection, this client's idempotent producer "
         "fails each write. Send the record again with a new producer, or end the program",

@@ -7,25 +7,27 @@
 
 namespace kraftlab {
 
-// What became of a record that is missing: "frame 12 carried it and got NOT_ENOUGH_REPLICAS".
+// Says what became of a missing record, as in "frame 12 carried it and got NOT_ENOUGH_REPLICAS".
 Message fate_line(const Model& model, const ExpectedTopic& wanted, const ExpectedRecord& missing);
 
-// If no program used `topic`, but one that the lab does not have and whose name is similar:
-// "frame 7 names the topic "citys", not cities". Else empty.
+// Reports a misspelled topic name, as in "frame 7 names the topic "citys", not cities". The message
+// is empty unless no program used `topic`, and one used a similar name that the lab does not have.
 Message misspelling_of(const Model& model, std::string_view topic);
 
-// What a program with this client can do after a write has failed.
+// Returns advice on what a program with this run's client can do after a write has failed.
 Message advice_for_failed_write(const Model& model);
 
-// The program went on after this Produce or commit as if it had succeeded. False: it was not rejected.
+// Explains in `finding` that the program ignored the rejection of this Produce or commit. Returns
+// false if the request was not rejected.
 bool diagnose_rejection(const Model& model, const Fact& request, Finding& finding);
 
-// Another topic, white space around a value, a partial restore, or an ignored rejection. False: none of them.
+// Explains a difference by a wrong topic, white space around a value, a partial restore, or an
+// ignored rejection. Returns false if none of them applies.
 bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Difference& difference,
                      Finding& finding);
 
-// If the programs never read the first record of `topic`, and the model shows why: a misspelled name,
-// or a start at the log end. False: it does not.
+// Explains why the programs never read the first record of `topic`: a misspelled name, or a start
+// at the log end. Returns false if the model shows neither.
 bool diagnose_unread(const Model& model, std::string_view topic, Finding& finding);
 
 }  // namespace kraftlab

@@ -13,7 +13,8 @@
 namespace kraftlab {
 namespace {
 
-// A fault still holds back its answer. The run may have ended before a delayed one left.
+// Returns whether a fault was still delaying the write's response when the commit arrived. The run
+// may have ended before a delayed response was sent.
 bool is_held_at(const Model& model, const Record& write, const Commit& commit) {
   const FiredFault& fault = model.exchanges.at(write.frame - 1).fault;
   const bool never_left = write.answered_us == 0 && fault.is(FaultAction::Delay) &&
@@ -22,7 +23,8 @@ bool is_held_at(const Model& model, const Record& write, const Commit& commit) {
          (never_left || write.answered_us > commit.arrived_us);
 }
 
-// Waiting does not help if the program sends the record elsewhere, or not at all.
+// Corrects the advice for a record that the program sent to another topic, or not at all. Waiting
+// for an acknowledgement would not help there.
 void note_unsent_effect(const Model& model, const Effect& effect, Finding& finding) {
   const auto stray = std::ranges::find_if(model.records, [&](const Record& record) {
     return record.by_program() && record.value == effect.value &&
@@ -40,7 +42,8 @@ void note_unsent_effect(const Model& model, const Effect& effect, Finding& findi
   finding.advice = msg("this value belongs in the topic {}", effect.topic);
 }
 
-// The fault `hold` has delivered this input just before a rebalance.
+// Explains a lost record if the fault `hold` delivered its input just before a rebalance. Returns
+// whether that is the case.
 bool note_dropped_buffer(const Model& model, const Record& input, const Effect& effect,
                          Finding& finding) {
   const auto held = std::ranges::find_if(model.fetches, [&](const Fetch& fetch) {
@@ -97,7 +100,8 @@ std::optional<Finding> early_commit(const Model& model, std::string_view source,
     written[{record.topic, record.value}].push_back(&record);
   }
   const std::vector<Record> inputs = model.log(source);
-  std::map<int32_t, int64_t> judged;  // by partition: the offsets below this
+  // For each partition, the offset below which the inputs have been checked.
+  std::map<int32_t, int64_t> judged;
   for (const Commit& commit : model.commits_for(source)) {
     if (!commit.transactional_id.empty() && commit.effective == 0) {
       continue;

@@ -12,21 +12,22 @@
 
 namespace kraftlab {
 
-// What the task makes of one record.
+// The output record that the task requires for one input record.
 struct Effect {
-  std::string topic;  // empty: nothing
+  std::string topic;  // Empty if the input requires no output.
   std::optional<std::string> value;
-  uint64_t after = 0;  // a frame: equal records up to it do not count
+  uint64_t after = 0;  // Equal records in this frame or an earlier one do not count as the effect.
 };
 
 using EffectOf = std::function<Effect(const Record& input)>;
 
-// A final failure with the first commit of `source` that came too early; none: no commit did.
-// A commit that was refused or lost counts, too: the program could not know that.
+// Returns a final failure for the first offset commit of `source` that came before its effect was
+// acknowledged, or nullopt. A commit that was refused or lost counts, too, because the program
+// could not know that.
 std::optional<Finding> early_commit(const Model& model, std::string_view source,
                                     const EffectOf& effect_of);
 
-// For a record whose input was committed without it.
+// Returns the headline for a record that never reached `topic`, although its input was committed.
 Message loss_headline(std::string_view topic);
 
 }  // namespace kraftlab

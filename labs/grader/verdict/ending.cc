@@ -25,10 +25,12 @@ Message with_reading_advice(const Model& model, const Message& text) {
              : text;
 }
 
-// By itself, with a signal or a status, where the lab does not plan for that.
+// Returns whether the process ended by itself with a signal or an error status that the lab does
+// not plan for.
 bool has_crashed(const Model& model, const Start& start) {
   const int signal = signal_of(start.exit_code);
-  // A worker that was replaced while it was suspended may have to end. A step of a cluster's lab has no successor.
+  // A worker that was replaced while it was suspended may have to exit with an error. That does not
+  // apply to a step of a cluster lab, which nothing replaces.
   const bool may_be_replaced =
       (model.run.nodes.empty() || !model.run.services.empty()) &&
       find_program(model, start.act + 1, ProgramState::Is::Suspended) != nullptr;
@@ -69,8 +71,9 @@ void note_crash(const Model& model, const Start& start, Verdict& verdict) {
 void note_stop(const Model& model, TaskState task, Verdict& verdict) {
   const auto any = [&](bool Start::* why) { return std::ranges::any_of(model.end->starts, why); };
   const int64_t seconds = model.end->duration_ms / 1000;
-  // Of a statement, a thread, a start that was restarted, or one that was stopped before its exit.
-  // But after a planned error or a suspension, a client's next calls may fail, too.
+  // A program that did not crash may still have printed an error: from a SQL statement, a thread, a
+  // process that was restarted, or one that was stopped before its exit. That error is shown,
+  // unless it is a Kafka error that may result from a planned error or a suspension.
   const std::string& text = model.end->error.text;
   const bool was_suspended = std::ranges::any_of(model.incarnations, [&](const Incarnation& one) {
     return find_program(model, one.program, ProgramState::Is::Suspended) != nullptr;
@@ -114,7 +117,8 @@ void note_blocked_exit(const Model& model, TaskState task, Verdict& verdict) {
           "of consume() in a std::unique_ptr<RdKafka::Message> that ends before the consumer");
 }
 
-// Advice about Kafka would mislead after an ordinary programming error.
+// Blames the program's own error if it used a wrong option or address, or ended before its first
+// request. Advice about Kafka would mislead after such an error.
 void note_own_error(const Model& model, const Start* crashed, Verdict& verdict) {
   const auto address = model.end->unchecked.find(fixed_address_key);
   const bool has_fixed_address = address != model.end->unchecked.end() &&
@@ -133,7 +137,7 @@ void note_own_error(const Model& model, const Start* crashed, Verdict& verdict) 
   } else if (has_fixed_address && std::ranges::none_of(model.requests, &Fact::by_program)) {
     verdict.own_error = msg("the program did not connect to $BOOTSTRAP");
     verdict.program = use_bootstrap;
-    verdict.error = {};  // it is about another broker
+    verdict.error = {};  // The printed error is about another broker, so it is not shown.
   } else if (crashed != nullptr && has_ended_early(model, *crashed)) {
     verdict.own_error = msg("the program ended before its first request");
   }
@@ -144,7 +148,7 @@ struct EndingWords {
   const char* text;
 };
 
-// In the order of the enumeration.
+// The rows are in the order of enum Ending.
 constexpr auto ending_words = std::to_array<EndingWords>({
     {"unknown", nullptr},
     {"did-not-compile", msgid("the program does not compile")},
@@ -178,7 +182,8 @@ bool has_exited_with_error(const Model& model) {
 }
 
 bool is_consumer_open(const Model& model) {
-  constexpr int64_t fetch_gap_us_max = 2'000'000;  // an open consumer soon sends its next Fetch
+  // An open consumer sends its next Fetch within this time.
+  constexpr int64_t fetch_gap_us_max = 2'000'000;
   const auto last =
       std::ranges::find_if(model.fetches.rbegin(), model.fetches.rend(), &Fact::by_program);
   if (last == model.fetches.rend() || model.incarnations.empty() ||

@@ -1,5 +1,5 @@
-// How the learner's program ended: one account for a verdict and for ./lab try. No outcome depends
-// on it.
+// How the learner's program ended, as both a verdict and ./lab try report it. PASS or FAIL never
+// depends on it.
 #pragma once
 
 #include <cstdint>
@@ -18,30 +18,37 @@ inline constexpr int blocked_exit_status = 86;
 // Programs that run together, or on a cluster, are meant to run until the grader stops them.
 bool runs_until_stopped(const RunData& run);
 
-// In some labs, connecting is the lesson, or the program sends no requests, or asks a registry
-// first. There the rules know more than the program's error.
+// Returns whether a failure to connect is for the lab's rules to explain, instead of the program's
+// own error. That is so if connecting is the lesson, or the program sends no requests, or it asks a
+// schema registry first.
 bool is_about_connecting(const RunData& run);
 
-// The machine lacks something, or the broker refused the learner's settings.
+// Returns whether the deed records why the run could not start: the machine lacks something, or the
+// learner's settings were refused.
 bool prevents_start(const Deed& deed);
 
-// The last start of a program exited with an error or crashed, and the grader did not cause that.
+// Returns whether the last start of a program exited with an error or crashed, without the grader
+// causing that.
 bool has_exited_with_error(const Model& model);
 
-// A consumer of the last start has fetched, and has neither left its group nor disconnected since.
+// Returns whether a program's consumer has fetched, and has neither left its group nor disconnected
+// since.
 bool is_consumer_open(const Model& model);
 
 // Why a run that goes on makes no progress. Empty if the model shows no cause. `findings` are those
 // of standing_of().
 Message likely_cause(const Model& model, const std::vector<Finding>& findings);
 
-// What the run shows of the program's task.
+// Whether the run shows that the program has done its task.
 enum class TaskState : uint8_t { Done, Undone, Unknown };
 
-// Sets `ending`, `program`, `error` and `own_error`. The model must have its end.
+// Sets the verdict's fields `ending`, `program`, `error` and `own_error`. The model must be of a
+// run that has ended.
 void note_ending(const Model& model, TaskState task, Verdict& verdict);
 
-std::string_view name(Ending ending);         // for JSON: "did-not-compile"
-Message ending_text(const Verdict& verdict);  // "the program does not compile"
+// Returns the ending's name for JSON, such as "did-not-compile".
+std::string_view name(Ending ending);
+// Returns the ending as a sentence, such as "the program does not compile".
+Message ending_text(const Verdict& verdict);
 
 }  // namespace kraftlab

@@ -18,8 +18,9 @@
 namespace kraftlab {
 namespace {
 
-// Round R has the inputs 2R and 2R + 1, and the second input R. Runs of earlier releases may have
-// only the input 0. They have no second inputs, and their input 2 is for the second output.
+// Returns the name of the run's list for one probe input or result. Round R has the inputs 2R and
+// 2R + 1, and the second input R. Runs of earlier releases may have only the input 0. They have no
+// second inputs, and their input 2 is for the second output.
 std::string probe_list(std::string_view kind, size_t input) {
   return input == 0 ? fmt::format(".probe-{}", kind) : fmt::format(".probe-{}-{}", kind, input);
 }
@@ -44,7 +45,8 @@ struct ProbeInput {
   std::string result;
 };
 
-// Those that open a round, in their order. `first` is the output that no round has rejected yet.
+// Returns the inputs that open a round of the probe, in their order. `first` is the output that no
+// round has rejected yet.
 std::vector<ProbeInput> opening_inputs(const ErrorProbe& probe, const RunData& run, size_t round,
                                        const std::string& first) {
   std::vector<ProbeInput> inputs = {{.list = probe_list("input", 2 * round),
@@ -94,7 +96,8 @@ Model model_before(const Model& model, const Deed& deed) {
   return before;
 }
 
-// Release 0.9 could start a program that was alive once more, and then ended the run at its first try.
+// Returns whether two starts of one program overlap. Release 0.9 could start a running program
+// again, and then ended the run at that start's first attempt.
 bool was_started_twice(const Model& model) {
   const auto overlap = [](const Incarnation& one, const Incarnation& next) {
     return one.program == next.program && next.started_us < one.ended_us;
@@ -105,13 +108,16 @@ bool was_started_twice(const Model& model) {
 struct ProbeRound {
   const Deed* begin = nullptr;
   std::vector<ProbeInput> inputs;
-  const Record* rejected = nullptr;  // the first; null: none yet
+  // The round's first rejected record, or null if there is none yet.
+  const Record* rejected = nullptr;
 
-  // By time, because the broker may record a request of the round before after the deed.
+  // Returns whether the request belongs to this round or a later one. It compares times instead of
+  // frames, because the broker may record a request of the previous round after this round's
+  // BeginProbe.
   [[nodiscard]] bool has(const Fact& fact) const { return fact.arrived_us > begin->time_us; }
 };
 
-// The probe so far. Its questions are about the latest round.
+// The rounds of the error probe so far. Its methods examine the latest round.
 class ProbeRun {
  public:
   ProbeRun(const ErrorProbe& probe, const Model& model) : probe_(probe), model_(model) {
@@ -142,13 +148,15 @@ class ProbeRun {
     return opening_inputs(probe_, model_.run, rounds_.size(), first);
   }
 
-  // The start whose write this round has rejected, if it has exited. Else null.
+  // Returns the start of the program whose write this round has rejected, if it has exited, and
+  // otherwise null.
   [[nodiscard]] const Incarnation* exited() const {
     const ProbeRound& round = rounds_.back();
     if (round.rejected == nullptr) {
       return nullptr;
     }
-    const int sender = round.rejected->incarnation;  // if that is not known, any start may be it
+    // If the sender is unknown (-1), any start of a program may be the sender.
+    const int sender = round.rejected->incarnation;
     const auto found = std::ranges::find_if(model_.incarnations, [&](const Incarnation& one) {
       return one.is == ProgramState::Is::Ended && one.ended_us > round.begin->time_us &&
              (sender < 0 || &one - model_.incarnations.data() == sender);
@@ -166,7 +174,8 @@ class ProbeRun {
     });
   }
 
-  // The task has no restarts, so a new start may repeat its work.
+  // Returns a failure if the service skipped a record or wrote a wrong one. After a restart only
+  // skipping counts: the lab's task has no restarts, so a new start may repeat its work.
   [[nodiscard]] std::optional<Finding> failure(const Message& expected) const {
     const bool is_restarted = std::ranges::any_of(model_.incarnations, [&](const Incarnation& one) {
       return one.started_us > rounds_.back().begin->time_us;
@@ -175,7 +184,8 @@ class ProbeRun {
     return skipped || is_restarted ? skipped : spoiled_output(expected);
   }
 
-  // For a run that has ended before the service stored the round's results or exited.
+  // Returns the finding for a run that ended before the service stored the round's results or
+  // exited.
   [[nodiscard]] Finding missing_reaction(const Message& expected) const {
     const ProbeRound& round = rounds_.back();
     if (round.rejected == nullptr) {
@@ -207,8 +217,8 @@ class ProbeRun {
   }
 
  private:
-  // The broker has rejected every try so far, and the pause between them has grown so long that the
-  // next pause may outlast the lab's limit for a program without progress.
+  // Returns whether the broker has rejected every attempt so far, and the program's pause between
+  // them has grown so long that the next pause may outlast the lab's idle limit.
   [[nodiscard]] bool is_backing_off() const {
     constexpr int64_t long_pause_us = 2'000'000;
     const Record& first = *rounds_.back().rejected;
@@ -220,14 +230,16 @@ class ProbeRun {
            tries.back().arrived_us - tries[tries.size() - 2].answered_us >= long_pause_us;
   }
 
-  // After a restart, a rejection may hit a result of the round before. In runs without second
-  // inputs, such a result may depend on state that the restart has lost.
+  // Returns the rounds whose results must be stored. That is all rounds, because after a restart a
+  // rejection may hit a result of the round before. In runs without second inputs it is only the
+  // last round, because an earlier result may depend on state that the restart has lost.
   [[nodiscard]] std::span<const ProbeRound> judged_rounds() const {
     return std::span(rounds_).last(has_second_inputs(model_.run) ? rounds_.size() : 1);
   }
 
   [[nodiscard]] std::optional<Finding> skipped_record() const {
-    std::map<std::pair<int32_t, int64_t>, Effect> effects;  // by an input's partition and offset
+    // The required output for each input, by the input's partition and offset.
+    std::map<std::pair<int32_t, int64_t>, Effect> effects;
     for (const ProbeRound& round : judged_rounds()) {
       for (size_t at = 0; const Record& one : model_.records) {
         if (round.has(one) && one.topic == probe_.input && at < round.inputs.size()) {
@@ -250,7 +262,8 @@ class ProbeRun {
     return failure;
   }
 
-  // None: the rejected output has what it had before the probe, and at most its results besides.
+  // Returns a failure if the rejected output topic has a surplus or repeated record, compared with
+  // its records before the probe and the probe's results.
   [[nodiscard]] std::optional<Finding> spoiled_output(const Message& expected) const {
     const ProbeRound& round = rounds_.back();
     ExpectedTopic wanted{

@@ -31,36 +31,45 @@
 namespace kraftlab {
 
 struct ErrorProbe {
-  const char* rule = nullptr;               // that demands a commit after its effect
-  const char* input = nullptr;              // topics
-  std::array<const char*, 2> outputs = {};  // the second may be null
+  // The id of the lab's rule that demands a commit only after its effect.
+  const char* rule = nullptr;
+  const char* input = nullptr;              // The service's input topic.
+  std::array<const char*, 2> outputs = {};  // The service's output topics. The second may be null.
   Times times = Times::OnceConfirmed;
-  const char* file = nullptr;  // in LAB_DATA, if a program copies the input from there
-  // Earlier versions of the lab also passed a run that ended before the service had reacted.
+  // The name of a file in LAB_DATA, if a program copies the input from there to the topic.
+  const char* file = nullptr;
+  // The first version of the lab in which a run cannot pass if it ends before the service has
+  // reacted to the rejection.
   int demands_reaction_from_version = 0;
-  std::string_view later_rule =
-      {};  // of a later step: the probe also begins if only this one fails
+  // The id of a later step's rule. The probe also begins if only that rule fails.
+  std::string_view later_rule = {};
 };
 
-// Call it twice for each round: for the input that opens it, and for the one that follows. Their
-// results belong in the first output. `line` is in the form of the input's other lines.
+// Adds an input line for the error probe, with its result in the first output. Call it twice for
+// each round: for the input that opens the round, and for the one that follows. `line` has the form
+// of the input's other lines.
 void add_probe_input(RunData& data, std::string line, std::string result);
-// Once for each round, if there is a second output.
+// Adds an input line whose result belongs in the second output. Call it once for each round, if
+// there is a second output.
 void add_second_probe_input(RunData& data, std::string line, std::string result);
 
 struct ProbeActions {
-  std::vector<Action> due;         // in the current round
-  std::vector<Action> next_round;  // when all rules pass; empty: there is none
-  // If `later_rule` fails: the next round begins once the service has been idle for so long.
+  std::vector<Action> due;  // The actions that are due in the current round.
+  // The actions that begin the next round once all rules pass. It is empty after the last round.
+  std::vector<Action> next_round;
+  // Set if ErrorProbe::later_rule fails. The next round then begins once the service has been idle
+  // for this long.
   std::optional<int64_t> after_idle_ms = {};
 };
 ProbeActions probe_actions(const ErrorProbe& probe, const Model& model);
 
-// None: the probe has not begun.
+// Returns the model of the run up to the start of the error probe, or nullopt if the probe has not
+// begun.
 std::optional<Model> before_error_probe(const Model& model);
 
-// A failure, or not_reached() while the service has not reacted, or if the run has ended before the
-// last round. None: it has done nothing wrong.
+// Judges the service's reaction to the error probe. Returns a failure, or nullopt if it has done
+// nothing wrong. Returns not_reached() while the service has not reacted, or if the run has ended
+// before the last round.
 std::optional<Finding> check_error_probe(const ErrorProbe& probe, const Model& model);
 
 }  // namespace kraftlab

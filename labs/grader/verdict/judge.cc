@@ -27,7 +27,8 @@ const Rule* find_rule(std::string_view rule_id) {
 
 namespace {
 
-// A run that passed every rule without its fault has shown nothing.
+// Turns a PASS into INCONCLUSIVE if a planned fault did not fire, because such a run proves
+// nothing.
 void note_unfired_fault(const History& history, Verdict& verdict) {
   for (size_t i = 0; i < history.run.faults.size(); ++i) {
     if (verdict.outcome == Outcome::Pass && history.fault(i) == nullptr) {
@@ -37,7 +38,8 @@ void note_unfired_fault(const History& history, Verdict& verdict) {
   }
 }
 
-// What is not known cannot be held against anybody.
+// Turns a FAIL into INCONCLUSIVE if a request was too large to record in full, because the rules
+// could not see all that the program sent.
 void note_cut_request(const Model& model, int excused_program, Verdict& verdict) {
   for (const Exchange& exchange : model.exchanges) {
     if (verdict.outcome == Outcome::Fail && exchange.cut &&
@@ -51,7 +53,8 @@ void note_cut_request(const Model& model, int excused_program, Verdict& verdict)
   }
 }
 
-// What is missing might have come a moment later, and what is late may be late because of the machine.
+// Turns a FAIL into INCONCLUSIVE if time may be the cause: a missing record might have come a
+// moment later, and a busy machine may have made the program late.
 void note_slow_run(const Model& model, const RunEnd& end, Verdict& verdict) {
   if (verdict.outcome != Outcome::Fail) {
     return;
@@ -92,18 +95,22 @@ void note_failed_start(const History& history, Verdict& verdict) {
   }
 }
 
-// A file may lack what every real run has: an entry that another refers to, a part of a request.
+// Applies one rule. An evidence file may lack what every real run has, such as an entry that
+// another refers to, or a part of a request. The finding is then inconclusive.
 Finding finding_of(const LabCode& lab, const Rule& rule, const Model& model,
                    const std::optional<Model>& before_probe) {
   try {
     if (lab.error_probe == nullptr || &rule == &lab.rules.back()) {
-      return rule.check(model);  // the last rule is about the scope, which the probe keeps, too
+      // A lab's last rule forbids changes outside the task, and also applies during the error
+      // probe.
+      return rule.check(model);
     }
     const Finding finding = rule.check(before_probe ? *before_probe : model);
     return finding.outcome == Outcome::Pass && rule.id == lab.error_probe->rule
                ? check_error_probe(*lab.error_probe, model).value_or(finding)
                : finding;
-  } catch (const std::logic_error&) {  // at(), substr() and stoi()
+  } catch (const std::logic_error&) {
+    // at(), substr() and stoi() throw this when a rule reads incomplete evidence.
     return {.outcome = Outcome::Inconclusive,
             .saw = msg("the evidence lacks something that rule {} needs", rule.id)};
   }
@@ -129,7 +136,8 @@ Outcome outcome_of(const std::vector<Finding>& findings) {
   return outcome;
 }
 
-// The rules of a service explain a missing record by the start that handled it, and a later one may hang.
+// Replaces the advice for a stuck service with what blocked its last start. The rules explain a
+// missing record by the start that handled it, but a later start may be the one that hangs.
 void explain_stuck_service(const Model& model, Finding& failed) {
   if (model.run.services.empty() || failed.final || failed.is_diagnosed) {
     return;
@@ -160,8 +168,8 @@ void explain_ending(const Model& model, Verdict& verdict) {
   }
 }
 
-// A fault belongs to the step whose rule it tests, so the probe does not wait for a later step's rule.
-// The standing's last finding is that rule's failure.
+// Lets the error probe run although ErrorProbe::later_rule fails, because the probe tests an
+// earlier step. The last finding of `standing` is that rule's failure.
 void probe_despite_failure(const ErrorProbe& probe, const Model& model, bool has_begun,
                            Standing& standing) {
   const auto unreached = std::ranges::find_if(standing.findings, &Finding::is_unreached);
@@ -175,7 +183,8 @@ void probe_despite_failure(const ErrorProbe& probe, const Model& model, bool has
     standing.outcome = Outcome::Inconclusive;
     standing.awaited = unreached->expected;
   } else if (standing.probe.next_round.empty()) {
-    standing.outcome = Outcome::Fail;  // the rule is judged up to the probe
+    // The failure is final, because the rule sees only the run before the probe.
+    standing.outcome = Outcome::Fail;
   } else {
     standing.outcome = Outcome::Inconclusive;
     standing.probe.after_idle_ms = has_begun || standing.findings.back().final ? 0 : hold_ms;
@@ -193,7 +202,7 @@ Standing standing_of(const Model& model) {
     spell_terms(finding, model.client);
     standing.findings.push_back(finding);
     if (finding.outcome != Outcome::Pass && !finding.is_unreached) {
-      // A wrong prediction ends no run that has yet to show whether the program works.
+      // A wrong prediction does not end the run before it has shown whether the program works.
       const bool is_early = !finding.question.empty() && !standing.awaited.empty();
       standing.outcome = finding.final && !is_early ? Outcome::Fail : Outcome::Inconclusive;
       standing.awaited = finding.expected;
@@ -258,7 +267,9 @@ Verdict judge(const History& history, std::string run_id) {
       std::ranges::find(verdict.findings, Outcome::Fail, &Finding::outcome)->headline =
           msg("the program works, but a prediction in answers.txt is wrong or missing");
     }
-    const Model& task = before_probe ? *before_probe : model;  // an exit in the probe is no error
+    // Step checks and the ending see only the run before the error probe, in which an exit is
+    // allowed.
+    const Model& task = before_probe ? *before_probe : model;
     for (const auto& [id, sentence, check] : step_checks_of(*lab)) {
       verdict.step_checks.push_back(finding_of(*lab, {.id = id, .check = check}, task, {}));
       verdict.step_checks.back().rule = id;

@@ -14,14 +14,14 @@
 namespace kraftlab {
 namespace {
 
-// A delivery that ends with the offset `last`.
+// A response that delivered records to a program, up to and including the offset `last`.
 struct LastDelivery : Fact {
   std::string topic;
   int32_t partition = 0;
   int64_t last = 0;
 };
 
-// A start that the grader has stopped because it made no progress.
+// One start of a program that the grader has stopped because it made no progress.
 class StuckStart {
  public:
   StuckStart(const Model& model, int incarnation) : model_(&model), incarnation_(incarnation) {
@@ -102,7 +102,8 @@ class StuckStart {
     return incarnation_ > 0 ? msg("the restarted program") : msg("the program");
   }
 
-  // A client also fetches in the background, so this names each topic that came after the last write.
+  // Describes the program's last deliveries. A client also fetches in the background, so this names
+  // each topic that was delivered after the last write.
   [[nodiscard]] Message last_delivery() const {
     std::vector<Message> topics;
     for (const LastDelivery& one : since_write_.empty() ? std::vector{*delivery_} : since_write_) {
@@ -114,7 +115,8 @@ class StuckStart {
                : msg("{}, and wrote nothing after that", fetched);
   }
 
-  // Null if the start has had no rejection, or has stored a record after the last one.
+  // Returns the program's last rejected request. Returns null if there is none, or if the program
+  // has stored a record since.
   [[nodiscard]] const Fact* last_rejection() const {
     auto requests = model_->requests | std::views::reverse;
     const auto last = std::ranges::find_if(
@@ -127,8 +129,9 @@ class StuckStart {
                : nullptr;
   }
 
-  // It had no response for the run's last seconds, and the start has done no work since. A broker holds
-  // each fetch for a while, and does not answer a write with acks=0.
+  // Returns a request that had no response during the run's last seconds, and after which the
+  // program did no work, or null. Fetches do not count, because a broker holds each for a while.
+  // Nor do writes, because acks=0 gets no response.
   [[nodiscard]] const Fact* held_request() const {
     constexpr int64_t held_us_min = 2'000'000;
     const int64_t end_us = model_->end->began_us + (model_->end->duration_ms * 1000);
@@ -144,7 +147,8 @@ class StuckStart {
     return held != model_->requests.end() ? &*held : nullptr;
   }
 
-  // It has read a topic that earlier starts wrote in transactions, and has turned to nothing else since.
+  // Returns whether the program's last delivery ends with a transaction marker, in a topic that
+  // earlier starts wrote, and the program has turned to nothing else since.
   [[nodiscard]] bool has_stopped_at_marker() const {
     if (!delivery_ || write_ != nullptr) {
       return false;

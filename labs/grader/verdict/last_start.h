@@ -8,11 +8,12 @@
 
 namespace kraftlab {
 
-// What keeps the start from its work, if the recording shows it: a request that keeps failing, a
-// request without a response, or a topic whose end it does not recognize.
+// Says what keeps the stuck program from its work, if the recording shows it: a request that keeps
+// failing, a request without a response, or a topic whose end it does not recognize.
 Message obstacle_of_last_start(const Model& model);
 
-// The obstacle, or else the start's last delivery and write, or else its last request.
+// Returns obstacle_of_last_start(), or else describes the program's last delivery and write, or
+// else its last request.
 Message last_steps_of_last_start(const Model& model);
 
 }  // namespace kraftlab

@@ -11,7 +11,8 @@
 namespace kraftlab {
 namespace {
 
-// The standing ends at the first rule that fails, so later ones are asked here.
+// Applies one rule or step check to the run so far. A Standing ends at the first rule that fails,
+// so it lacks the later rules.
 Outcome outcome_so_far(const LabCode& lab, const std::string& id, const Model& model) {
   const std::vector<StepCheck> checks = step_checks_of(lab);
   const auto check = std::ranges::find(checks, id, &StepCheck::id);
@@ -20,7 +21,8 @@ Outcome outcome_so_far(const LabCode& lab, const std::string& id, const Model& m
     return check != checks.end()     ? check->check(model).outcome
            : rule != lab.rules.end() ? rule->check(model).outcome
                                      : Outcome::Inconclusive;
-  } catch (const std::logic_error&) {  // as in judge.cc: the evidence lacks something so far
+  } catch (const std::logic_error&) {
+    // The evidence so far lacks something that the check reads.
     return Outcome::Inconclusive;
   }
 }
@@ -37,13 +39,13 @@ bool is_step_final(const std::vector<LabStep>& steps, size_t at, const Model& mo
   }
   const LabStep& step = steps[at];
   if (lab->error_probe != nullptr && std::ranges::count(step.checks, lab->error_probe->rule) > 0) {
-    return false;  // the run ends with the probe that tests this step
+    return false;  // The error probe tests this step, and it runs only at the end of the run.
   }
   const auto judged = lab->rules.first(standing.findings.size());
   const bool is_failing = standing.findings.back().outcome == Outcome::Fail;
   const bool waits_for_later_step =
       is_failing && step_of_check(steps, std::string(judged.back().id)) > at;
-  // At rest means that not even a client's timer has brought any progress.
+  // A program is at rest once it has been idle for so long that its client's timers have fired.
   if (!step.is_stage && (!waits_for_later_step || idle_ms < timer_pause_ms)) {
     return false;
   }

@@ -13,7 +13,8 @@
 
 namespace kraftlab {
 
-// `at` counts from 0, and `idle_ms` is that of run/run_monitor.h. The last step needs a whole run.
+// Returns whether step `at`, counted from 0, is certainly done. `idle_ms` comes from
+// run/run_monitor.h. The last step is never final before the run ends.
 bool is_step_final(const std::vector<LabStep>& steps, size_t at, const Model& model,
                    const Standing& standing, int64_t idle_ms);
 

@@ -100,7 +100,8 @@ std::vector<Difference> differences(const Model& model, const ExpectedTopic& exp
   }
   const std::vector<Record> output = model.output(expected.topic);
   std::vector<const Record*> matches(expected.records.size());
-  std::map<std::pair<int32_t, std::string>, size_t> furthest;  // in each ordered sequence
+  // For each partition (and key, with ByKey), the highest index of an expected record seen so far.
+  std::map<std::pair<int32_t, std::string>, size_t> furthest;
   std::map<Kind, std::vector<Difference>> by_kind;
   const auto add = [&](Difference one) { by_kind[one.kind].push_back(std::move(one)); };
   for (const Record& record : output) {
@@ -231,7 +232,8 @@ Finding check_scope(const Model& model, const Scope& scope) {
     }
   }
   for (const Exchange& exchange : model.exchanges) {
-    if (exchange.cut && model.fact_of(exchange).by_program()) {  // judge() explains it
+    // A request that was recorded only in part fails here, and judge() makes that INCONCLUSIVE.
+    if (exchange.cut && model.fact_of(exchange).by_program()) {
       return fail_with({expected, msg("frame {} is not recorded in full", Frame{exchange.frame})});
     }
   }

@@ -1,5 +1,6 @@
-// The closed outcome: a lab states the whole right content of each output, and all that a program
-// may change. A difference decides a failure; a diagnosis (diagnosis.h) only explains it.
+// Checks of a run's complete result: a lab states the whole correct content of each output, and all
+// that a program may change. A difference decides a failure; a diagnosis (diagnosis.h) only
+// explains it.
 #pragma once
 
 #include <cstdint>
@@ -15,60 +16,72 @@
 namespace kraftlab {
 
 struct ExpectedRecord {
-  std::optional<std::string> value;                 // none: null
-  std::optional<std::string> key = {};              // none: any
-  std::map<std::string, std::string> headers = {};  // it may have others, too
+  std::optional<std::string> value;     // Without a value, the record must be a tombstone.
+  std::optional<std::string> key = {};  // Without a key, any key matches.
+  // The required headers. The record may have others, too.
+  std::map<std::string, std::string> headers = {};
 };
 
 std::vector<ExpectedRecord> with_values(const std::vector<std::string>& values);
 
-// OnceConfirmed: once, but for copies that the broker stored and did not confirm.
+// How often each expected record may occur. OnceConfirmed means once, apart from copies that the
+// broker stored but did not acknowledge.
 enum class Times : uint8_t { ExactlyOnce, OnceConfirmed, AtLeastOnce, AtMostOnce };
-enum class Ordering : uint8_t { Any, ByKey, AsListed };  // in a partition; a repeat has no order
+// The required order within a partition. Repeats of a record are not checked for their order.
+enum class Ordering : uint8_t { Any, ByKey, AsListed };
 
-// All that the programs commit to a topic. A record may be listed several times.
+// All records that the programs must write to a topic. A record may be listed several times.
 struct ExpectedTopic {
   std::string topic;
   std::vector<ExpectedRecord> records;
   Times times = Times::ExactlyOnce;
-  Ordering ordering = Ordering::ByKey;                            // a lab that allows more says so
-  std::string (*normalized)(const std::string& value) = nullptr;  // if spellings may differ
-  std::vector<std::string> also_in = {};  // a program's own topics that rightly have these records
+  // By default, the records of each key must keep their order.
+  Ordering ordering = Ordering::ByKey;
+  // If set, values are compared after this function, so that their formatting may differ.
+  std::string (*normalized)(const std::string& value) = nullptr;
+  // Other topics to which a program may rightly write the same records.
+  std::vector<std::string> also_in = {};
 
   std::optional<std::string> compared(const std::optional<std::string>& value) const;
 };
 
 struct Difference {
-  // Surplus: it is not listed. A wrong record is a surplus one, and the right one is missing.
+  // A Surplus record is not among the expected ones. A wrong record is both a Surplus and a Missing
+  // difference.
   enum class Kind : uint8_t { Surplus, Repeated, Missing, Misordered };
 
   Kind kind = Kind::Missing;
-  size_t index = 0;  // in ExpectedTopic::records; not of Surplus
-  Record record;     // not of Missing
-  Record earlier;    // Repeated: the first copy. Misordered: the record that should come later
+  size_t index = 0;  // An index into ExpectedTopic::records. It is unused for Surplus.
+  Record record;     // The record in the topic. It is unused for Missing.
+  // For Repeated, the first copy. For Misordered, the record that should have come later.
+  Record earlier;
 };
 
-// In the order of their kinds.
+// Returns how the topic differs from what is expected, sorted by Difference::Kind.
 std::vector<Difference> differences(const Model& model, const ExpectedTopic& expected);
 
 Message advice_for_misorder();
 
-// Fills `advice` and `fault`, or adds to `saw`, if the model shows the difference's cause.
+// Fills the finding's `advice` and `fault`, or adds to its `saw`, if the model shows the
+// difference's cause.
 using Diagnose = std::function<void(const Difference& difference, Finding& finding)>;
 
-// Fails with the first difference, and with a diagnosis that holds in every lab or else the lab's own.
-// A lab that has one rule for each kind of difference names the `kinds` of each; empty: all.
+// Compares a topic with `wanted`, and fails with the first difference. A diagnosis that holds in
+// every lab is tried before the lab's own `diagnose`. `kinds` selects the kinds of difference that
+// this rule checks; if it is empty, all are checked.
 Finding check_topic(const Model& model, const ExpectedTopic& wanted, Message expected,
                     const Diagnose& diagnose = nullptr,
                     const std::vector<Difference::Kind>& kinds = {});
 
-// All that the task calls for. A service may also do anything to topics of its own.
+// All changes that a lab's task allows. A service may also do anything to topics of its own.
 struct Scope {
-  std::vector<std::string> writes;           // topics
-  std::vector<std::string> manages = {};     // topics that a program may create and configure
-  std::vector<std::string> commits = {};     // topics whose offsets it may commit
-  std::vector<std::string> groups = {};      // under which it may commit; empty: any
-  std::vector<kafka::ApiKey> requests = {};  // other administrative changes
+  std::vector<std::string> writes;        // The topics to which a program may write.
+  std::vector<std::string> manages = {};  // topics that a program may create and configure
+  std::vector<std::string> commits = {};  // The topics whose offsets a program may commit.
+  // The groups for which a program may commit. If it is empty, any group is allowed.
+  std::vector<std::string> groups = {};
+  // Other administrative requests that a program may send.
+  std::vector<kafka::ApiKey> requests = {};
 };
 
 // Fails with the first change outside the scope. Every lab ends with this rule.

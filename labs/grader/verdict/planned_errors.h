@@ -16,7 +16,7 @@ namespace kraftlab {
 // Texts that mark a report as that of a planned error.
 using PlannedErrors = std::vector<std::string_view>;
 
-// What the clients call kafka::rejection_error.
+// The texts with which clients print kafka::rejection_error.
 inline constexpr auto rejection_texts = std::to_array<std::string_view>({
     "POLICY_VIOLATION",
     "PolicyViolation",
@@ -24,7 +24,8 @@ inline constexpr auto rejection_texts = std::to_array<std::string_view>({
     "do not satisfy the configured policy",
 });
 
-// Those that the lab declares, and a rejection if the run's faults or the error probe cause one.
+// Returns the errors that the lab declares, plus rejection_texts if the run's faults or the error
+// probe reject a request.
 inline PlannedErrors planned_errors_of(const LabCode& lab, const RunData& run) {
   const auto rejects = [](const std::string& text) {
     const kafka::FiredFault fault(text);
@@ -37,15 +38,16 @@ inline PlannedErrors planned_errors_of(const LabCode& lab, const RunData& run) {
   return planned;
 }
 
-// Empty if the text names no planned error.
+// Returns the first of `planned` that the text contains, or an empty string.
 inline std::string_view planned_error_in(std::string_view text, const PlannedErrors& planned) {
   const auto sign =
       std::ranges::find_if(planned, [&](std::string_view one) { return text.contains(one); });
   return sign != planned.end() ? *sign : "";
 }
 
-// A stack trace or an error of SQL, and no mere line of a log. So it is worth showing even if the
-// program lived on. Evidence of earlier releases may have a planned error here.
+// Returns whether the error is a stack trace or a SQL error, and not just a log line. Such an error
+// is worth showing even if the program kept running. Planned errors are excluded, because evidence
+// of earlier releases may have recorded one as the program's error.
 inline bool is_error_report(const ProgramError& error, const PlannedErrors& planned) {
   const std::string_view text = error.text;
   return planned_error_in(text, planned).empty() &&

@@ -14,7 +14,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A learner may have handed it in: no link, no pipe, and no file that fills the memory.
+// Returns whether the path is a regular file of at most 16 MiB. A learner may have handed in a
+// link, a pipe, or a file that would fill the memory.
 bool is_small_plain_file(const fs::path& path) {
   constexpr uintmax_t bytes_max = 16U << 20;
   std::error_code error;
@@ -25,7 +26,7 @@ bool is_small_plain_file(const fs::path& path) {
 // Earlier versions wrote STATE/runs/ID/verdict.json, or only named a pass in STATE/progress.tsv.
 std::string outcome_beside(const fs::path& file, const std::string& lab) {
   if (file.filename() != "evidence") {
-    return "";  // not in STATE/runs/ID
+    return "";  // The file is not in a folder STATE/runs/ID, so no verdict is stored beside it.
   }
   const fs::path run = fs::absolute(file).parent_path();
   if (is_small_plain_file(run / "verdict.json")) {
@@ -40,7 +41,8 @@ std::string outcome_beside(const fs::path& file, const std::string& lab) {
   return passed ? "PASS" : "";
 }
 
-// Empty if it is not known. Any text may be in a file, so only the three outcomes count.
+// Returns the outcome that the run once got, or an empty string if it is unknown. A file may
+// contain any text, so only the names of the three outcomes are accepted.
 std::string recorded_outcome(const History& history, const fs::path& file) {
   std::string kept = history.end && !history.end->outcome.empty()
                          ? history.end->outcome

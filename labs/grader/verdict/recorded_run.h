@@ -13,22 +13,27 @@
 namespace kraftlab {
 
 enum class Origin {
-  SameTask,  // also a run without an end or of an unknown lab, which judge() reports
+  // The run has this version's data. This also covers a run without an end or of an unknown lab,
+  // which judge() reports.
+  SameTask,
   EarlierVersion,
   LaterVersion,
-  OtherData,  // it is of this version of the lab, but its seed gives other data
+  // The run claims this version of the lab, but its data is not what its seed generates.
+  OtherData,
 };
 
 Origin origin_of(const History& history);
 
-// `file` is where `history` was read from: earlier versions kept their verdicts beside it.
+// Judges a stored run. `file` is where `history` was read from, because earlier versions kept their
+// verdicts beside it.
 Verdict judge_recorded(const History& history, const std::filesystem::path& file,
                        std::string run_id);
 
-// A sentence if the rules give the run another outcome than it once got; else empty.
+// Returns a sentence if today's rules give the run another outcome than it once got, and otherwise
+// an empty message.
 Message correction_of(const Verdict& verdict);
 
-// Writes the outcome into the end of a run's evidence file, under its seal.
+// Writes the outcome into the last entry of a run's evidence file, where the file's seal covers it.
 Result<> record_outcome(const std::filesystem::path& file, RunEnd end, Outcome outcome);
 
 }  // namespace kraftlab

@@ -14,7 +14,8 @@
 namespace kraftlab {
 namespace {
 
-// A start's first committed transaction with one transactional id, and what came before it.
+// The first transaction that one start of a program committed with a transactional id, and the
+// records that were written earlier with that id.
 struct Takeover {
   const ProducerInit* init = nullptr;
   Frame commit;
@@ -54,8 +55,9 @@ std::vector<Takeover> takeovers_in(const Model& model) {
   return takeovers;
 }
 
-// A fetch session does not name a partition without news. So a consumer that never stops may show only in
-// an earlier start, which received its own records.
+// Returns whether the program keeps reading its state after InitProducerId. A fetch session omits
+// partitions without new data, so a consumer that never stops may be visible only in an earlier
+// start, which received its own records.
 bool reads_on(const Model& model, const Takeover& takeover) {
   return std::ranges::any_of(model.fetches, [&](const Fetch& fetch) {
     if (takeover.init->frame < fetch.frame) {
@@ -68,7 +70,8 @@ bool reads_on(const Model& model, const Takeover& takeover) {
   });
 }
 
-// For an end that no open transaction holds back.
+// Returns whether the program asked for an end offset of its state that no open transaction holds
+// back.
 bool asks_for_true_end(const Model& model, const Takeover& takeover) {
   return std::ranges::any_of(offset_lookups(model), [&](const OffsetLookup& lookup) {
     return lookup.is_for_end && takeover.is_state(lookup.topic) && takeover.may_have_sent(lookup) &&
@@ -76,7 +79,8 @@ bool asks_for_true_end(const Model& model, const Takeover& takeover) {
   });
 }
 
-// The committing start had got records of that topic before it wrote anything.
+// Returns whether the commit belongs to a restore: the committing process had received records of
+// that topic before it wrote anything.
 bool is_of_restore(const Model& model, const Commit& commit) {
   const auto write = std::ranges::find(model.records, commit.incarnation, &Record::incarnation);
   return commit.transactional_id.empty() && commit.effective != 0 &&

@@ -10,12 +10,13 @@
 
 namespace kraftlab {
 
-// A final failure with the first start that read its state only before InitProducerId, and then committed
-// a transaction; none: no start did. The state is what earlier starts wrote with that transactional id.
+// Returns a final failure for the first start of a program that read its state only before
+// InitProducerId, and then committed a transaction. Returns nullopt if none did. The state is what
+// earlier starts wrote with that transactional id.
 //
-// A start may read early if it fetches or asks for the end again, if it has asked for the high watermark,
-// or if the program keeps consuming what it writes. Whether a program uses the high watermark of a Fetch
-// response is in no recording, so a lab's text must ask for one of these three.
+// A start may read early if it fetches or asks for the end again, if it has asked for the high
+// watermark, or if the program keeps consuming what it writes. No recording shows whether a program
+// uses the high watermark of a Fetch response, so a lab's text must ask for one of these three.
 std::optional<Finding> early_restore(const Model& model);
 
 // Sets the advice if the sender of a wrong record has skipped the beginning of its state, because an

@@ -10,8 +10,9 @@
 namespace kraftlab {
 namespace {
 
-// From a delivery until its receiver next wrote a record. Every restore is over by then, however many
-// topics it reads at once, and whatever else the client does in the background. 0: it wrote none.
+// Returns the time from a delivery until its receiver next wrote a record, or 0 if it wrote none.
+// Every restore is over by then, however many topics it reads at once, and whatever else the client
+// does in the background.
 int64_t ms_until_write(const Model& model, const Fetch& delivery, uint64_t before_frame) {
   const auto write = std::ranges::find_if(model.records, [&](const Record& one) {
     return one.incarnation == delivery.incarnation && one.frame < before_frame &&
@@ -35,7 +36,7 @@ std::vector<RestoredTopic> restored_topics(const Model& model, const std::set<st
     if (topic == topics.end()) {
       topic = topics.insert(topic, {.name = fetch.topic});
     }
-    // The shortest, because a timeout is part of every pause.
+    // The shortest pause is the best bound, because every pause includes the poll's timeout.
     if (const int64_t pause_ms = ms_until_write(model, fetch, before_frame);
         pause_ms > 0 && (topic->timeout_ms == 0 || pause_ms < topic->timeout_ms)) {
       topic->timeout_ms = pause_ms;
@@ -45,9 +46,9 @@ std::vector<RestoredTopic> restored_topics(const Model& model, const std::set<st
 }
 
 Action slow_restore(const RestoredTopic& topic, int64_t timeout_ms) {
-  constexpr int64_t excess_ms = 200;  // a poll begins before its fetch is sent
+  constexpr int64_t excess_ms = 200;  // A margin, because a poll begins before its fetch is sent.
   constexpr int64_t measured_excess_ms = 500;
-  constexpr int64_t delay_ms_max = 10'500;  // below the labs' idle limits
+  constexpr int64_t delay_ms_max = 10'500;  // The delay must stay below the labs' idle limits.
   const int64_t delay_ms = std::max(timeout_ms + excess_ms, topic.timeout_ms + measured_excess_ms);
   return action::AddFaultAtRestart{fmt::format("delay Fetch of {} at offset 0 after {} ms",
                                                topic.name, std::min(delay_ms, delay_ms_max))};

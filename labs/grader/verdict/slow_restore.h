@@ -15,25 +15,30 @@
 
 namespace kraftlab {
 
-// A topic besides the inputs that restarted programs have read.
+// A topic other than the inputs that a restarted program has read to restore its state.
 struct RestoredTopic {
   std::string name;
-  int64_t timeout_ms = 0;  // no poll for it waits longer in vain; 0: no start has shown that
+  // An upper bound for the timeout of the program's polls of this topic, or 0 if the run shows
+  // none.
+  int64_t timeout_ms = 0;
 };
 
-// In the order in which they were first read, as far as the requests before that frame show.
+// Returns the restored topics in the order in which they were first read. Only requests before
+// `before_frame` count.
 std::vector<RestoredTopic> restored_topics(const Model& model, const std::set<std::string>& inputs,
                                            uint64_t before_frame);
 
-// Delays the next start's first fetch of the topic until a poll with its timeout, or with
-// `timeout_ms`, is over.
+// Returns an action that delays the restarted program's first fetch of the topic for longer than
+// both `topic.timeout_ms` and `timeout_ms`, up to 10.5 s.
 Action slow_restore(const RestoredTopic& topic, int64_t timeout_ms);
 
-// For the next start: one such delay for each restored topic, by its own timeout alone.
+// Returns a slow_restore() action for each restored topic, based only on that topic's measured
+// timeout.
 std::vector<Action> slow_restores(const Model& model, const std::set<std::string>& inputs,
                                   uint64_t before_frame);
 
-// Sets the fault and the advice if the record's sender had not waited for a delayed Fetch.
+// Sets the finding's fault and advice if the wrong record's sender had not waited for a delayed
+// Fetch. Returns whether that is the case.
 bool diagnose_slow_restore(const Model& model, const Record& wrong, Finding& finding);
 
 }  // namespace kraftlab

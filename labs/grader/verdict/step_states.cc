@@ -25,7 +25,8 @@ CheckResult result_of_rule(const std::vector<LabStep>& steps, const Finding& fin
   if (finding.outcome != Outcome::Fail || !is_certain || (has_own_error && !has_witness)) {
     return {};
   }
-  // A step may be done before the faults of a rule that it need not reach.
+  // A rule that is only `independent` for its step does not undo the step when it fails under a
+  // fault, because the step may be done before the program handles that fault.
   const bool needs_later_fault = is_independent && !finding.fault.empty() &&
                                  std::ranges::count(steps.at(step).checks, finding.rule) == 0;
   return {.state = CheckState::NotMet, .facts = finding.saw, .undoes_step = !needs_later_fault};

@@ -34,7 +34,8 @@ std::vector<Value> list_in_step(const toml::table& row, const char* key, const c
   return values;
 }
 
-// A row without `checks` has the rules from the previous row's verdict to the one before its own.
+// Derives the checks for a row of steps.toml without `checks`: the rules from the previous row's
+// `verdict` up to, but excluding, this row's `verdict`.
 void derive_checks(const std::string& lab, const std::string& verdict_before, LabStep& step) {
   const auto number_of = [](const std::string& rule) {
     return number_in(rule.substr(rule.find('.') + 1), 1, lab_steps_max).value_or(1);

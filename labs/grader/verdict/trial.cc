@@ -13,7 +13,8 @@
 namespace kraftlab {
 namespace {
 
-// A topic without commits is only looked up, if its reader also writes it or commits other topics.
+// Returns the topics that the programs consume as input. A topic without commits is a lookup table
+// instead if its reader also writes it, or commits other topics.
 std::set<std::string> input_topics_of(const Model& model) {
   std::set<std::pair<std::string, int>> readers;
   for (const Fetch& fetch : model.fetches) {
@@ -38,8 +39,9 @@ std::set<std::string> input_topics_of(const Model& model) {
   return topics;
 }
 
-// A delivery shows nothing, because a client also fetches while its program hangs. A record counts
-// as handled if it is committed or acknowledged, or if a reader without a group has copied it.
+// Counts the topic's records that no program has handled. A record is handled if it is committed or
+// acknowledged, or if a reader without a group has copied it. A delivery proves nothing, because a
+// client also fetches while its program hangs.
 size_t count_unhandled(const Model& model, const std::string& topic) {
   std::vector<Record> left = model.log(topic);
   for (const Commit& commit : model.commits) {

@@ -6,8 +6,9 @@
 
 namespace kraftlab {
 
-// Only the fields of note_ending() are set. A lab's rules may need its faults, so a service counts
-// as finished if it has handled all of its input. The model must have its end.
+// Returns a Verdict in which only the fields of note_ending() are set. A lab's rules may need its
+// faults, so a service counts as finished if it has handled all of its input. The model must be of
+// a run that has ended.
 Verdict ending_of_trial(const Model& model);
 
 }  // namespace kraftlab

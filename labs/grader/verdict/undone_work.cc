@@ -12,7 +12,7 @@
 namespace kraftlab {
 namespace {
 
-// As much of it as fits into a headline, with single blanks.
+// Returns as much of the text as fits into a headline, with single spaces between its words.
 std::string first_words_of(const std::string& text) {
   constexpr size_t columns_max = 66;
   std::istringstream words(text);
@@ -23,7 +23,8 @@ std::string first_words_of(const std::string& text) {
   return columns_in(line) <= columns_max ? line : std::string(clipped(line, columns_max)) + "...";
 }
 
-// confluent-kafka puts its sentence last: KafkaError{code=...,val=...,str="..."}
+// Returns the readable part of an error. confluent-kafka puts it last:
+// KafkaError{code=...,val=...,str="..."}
 std::string sentence_of(const ProgramError& error) {
   constexpr std::string_view before = ",str=\"";
   const size_t at = error.text.find(before);
@@ -36,7 +37,8 @@ bool error_names(const ProgramError& error, std::initializer_list<std::string_vi
                              [&](std::string_view sign) { return error.text.contains(sign); });
 }
 
-// No broker can cause it: a wrong name or type, or a setting that the client rejects.
+// Returns whether the error is one that no broker can cause: a wrong name or type, or a setting
+// that the client rejects.
 bool is_programming_error(const ProgramError& error) {
   return error_names(error,
                      {"NameError", "UnboundLocalError", "ModuleNotFoundError", "ImportError",
@@ -44,7 +46,8 @@ bool is_programming_error(const ProgramError& error) {
                       "_INVALID_ARG", "ConfigException", "KafkaConfigurationError", "blocked: "});
 }
 
-// An exception of Python, Java or C++ itself, which does not pass on an error of a client.
+// Returns whether the error is an exception of Python, Java or C++ itself, and does not wrap a
+// Kafka client's error.
 bool is_builtin_error(const ProgramError& error) {
   const bool is_of_python =
       error.text.substr(0, error.text.find_first_of(".: ")).ends_with("Error");
@@ -60,7 +63,8 @@ bool has_got_input(const Model& model) {
          });
 }
 
-// Whether the error kept the program from the rule, instead of being a result of what the rule found.
+// Returns whether the error kept the program from meeting the rule, instead of being a result of
+// what the rule found.
 bool error_precedes_rule(const Model& model, const ProgramError& error, const Finding& finding) {
   const bool has_begun = !finding.saw.frames().empty() || has_got_input(model) ||
                          !model.run.database.schema.empty() ||

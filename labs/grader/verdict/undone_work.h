@@ -12,8 +12,9 @@ namespace kraftlab {
 // Returns whether the error has become the headline.
 bool lead_with_error(const Model& model, const ProgramError& error, Finding& finding);
 
-// For input that a service has not handled, if no more is known (last_start.h). `if_absent` is the advice for a
-// program that has exited without an error, or has never got any input.
+// Returns advice for input that a service has not handled, using last_start.h where it can.
+// `if_absent` is the advice for a program that has exited without an error, or has never got any
+// input.
 Message advice_for_unhandled(const Model& model, Message if_absent);
 
 }  // namespace kraftlab
