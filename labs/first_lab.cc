@@ -20,7 +20,7 @@
 namespace kraftlab {
 namespace {
 
-std::span<char*> own_arguments;  // without the program's name
+std::span<char*> own_arguments;  // This program's command-line arguments, without its own name.
 
 // Runs `command` with this program's arguments, in place of this program.
 [[noreturn]] void restart_as(std::vector<std::string> command) {
@@ -37,7 +37,8 @@ std::span<char*> own_arguments;  // without the program's name
 }
 
 [[noreturn]] void restart_when_built() {
-  if (std::string_view(own_arguments.front()) == "_page") {  // a browser would time out
+  // A browser would time out during the build, so a page's request fails at once.
+  if (std::string_view(own_arguments.front()) == "_page") {
     fmt::print("{}\n", R"({"status": 503, "error": "this lab is not built yet", )"
                        R"("next": "reload this page when ./lab up has finished"})");
     std::exit(EXIT_FAILURE);
@@ -45,7 +46,8 @@ std::span<char*> own_arguments;  // without the program's name
   restart_as({program_beside("when-built"), program_beside("kraftlab")});
 }
 
-// Runs before main(). A console that was started early calls this program for as long as it runs.
+// Switches to the whole `kraftlab` program if it has been built, before main() runs. A console that
+// was started early keeps calling kraftlab-first-lab for as long as it runs.
 [[gnu::constructor]] void prefer_whole_program(int count, char** arguments) {
   own_arguments = std::span(arguments, count).subspan(1);
   if (const std::string whole = program_beside("kraftlab"); access(whole.c_str(), X_OK) == 0) {

@@ -1,4 +1,4 @@
-// What the quick build compiles once for the grader, the labs and the console. It continues
+// The precompiled header of the quick build for the grader, the labs and the console. It extends
 // broker/precompiled.h.
 #pragma once
 
