@@ -102,7 +102,7 @@ def test_from_lab_up_through_a_first_message_to_two_passed_labs(lab, page):
     page.get_by_role("link", name="Compare with the solutions").click()
     expect(page.locator(".compared mark")).to_have_text(["# my own line"])
 
-    page.get_by_role("link", name="Next: A producer and a consumer").click()
+    page.get_by_role("link", name="Next: lab 02, A producer and a consumer").click()
     page.get_by_role("radio", name="Python").check()
     button(page, "Start the lab").click()
     expect(page.locator(".CodeMirror")).to_contain_text("Lab 02")

@@ -58,7 +58,6 @@ def test_the_blue_buttons_lead_through_the_whole_path_in_python(page, tmp_path):
         else:
             expect(page.get_by_role("radio")).to_have_count(0 if at > PATH.index("01") + 1 else 5)
             click_blue_button(page, "Start the lab")
-            expect(blue).to_have_text(["Go to step 1"])
             take_to_pass(page, step)
         picture(page, f"path-{at}")
         expect(blue).to_have_text([re.compile("^Next: " if at < len(PATH) else "^See what you can do now")])

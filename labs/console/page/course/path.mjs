@@ -80,6 +80,9 @@ export async function markDone(id) {
 export const kindOf = ({ kind, id }) =>
   ({ experiment: t('Experiment'), lab: t('Lab {}', id), drill: t('Drill') })[kind];
 
+/** @type {(lab: { id: string, title: string }) => string} */
+export const toLab = ({ id, title }) => t('Next: lab {}, {} →', id, title);
+
 /**
  * Where the learner goes after a step: on along the path, then to a step that was left out, then to the last page.
  * A lab beside the path, or on a path that is done, leads to the lab that follows it in the chapters.
@@ -90,9 +93,9 @@ export function wayAfter(id, following) {
   const at = steps.findIndex((step) => step.id === id);
   const next = [...steps.slice(at + 1), ...steps.slice(0, Math.max(at, 0))].find(({ done }) => !done);
   if (following && (at < 0 || (!next && at + 1 < steps.length))) {
-    return { address: `/lab/${following.id}`, words: t('Next: {} →', following.title) };
+    return { address: `/lab/${following.id}`, words: toLab(following) };
   }
-  if (next) return { address: next.address, words: t('Next: {} →', next.title) };
+  if (next) return { address: next.address, words: next.kind === 'lab' ? toLab(next) : t('Next: {} →', next.title) };
   return { address: '/course/end', words: t('See what you can do now →') };
 }
 

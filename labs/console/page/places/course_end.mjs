@@ -1,6 +1,6 @@
 // The last page of the path: /course/end. What the learner can do after the steps that are done, and what to take next.
 import { get } from '../api.mjs';
-import { isDone, loadedPath } from '../course/path.mjs';
+import { isDone, loadedPath, toLab } from '../course/path.mjs';
 import { duration } from '../course/words.mjs';
 import { preferredLanguage, t, withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
@@ -70,7 +70,7 @@ export default class CourseEnd {
     const [address, words] = left
       ? [left.address, t('Continue: {} →', left.title)]
       : lab
-        ? [`/lab/${lab.id}`, t('Next: {} →', lab.title)]
+        ? [`/lab/${lab.id}`, toLab(lab)]
         : [hasLabs ? '/drills' : '/experiments', `${hasLabs ? t('All drills') : t('All experiments')} →`];
     return h(
       'main',
