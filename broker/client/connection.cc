@@ -14,6 +14,7 @@
 #include <memory>
 #include <utility>
 
+#include "broker/client/connection_failures.h"
 #include "broker/client/worker.h"
 
 namespace kafka {
@@ -128,7 +129,7 @@ Result<Bytes> ClientConnection::receive(int64_t deadline_ms) {
   TRY(receive_all(prefix, deadline_ms));
   const int32_t size = Reader(prefix).int32();
   if (size < 4 || static_cast<size_t>(size) > frame_bytes_max) {
-    return broken(fmt::format("answered with a frame of {} bytes: not a Kafka broker?", size));
+    return broken(fmt::format("answered with a frame of {} bytes: {}", size, not_a_broker));
   }
   Bytes body;
   // The buffer grows as bytes arrive, so a wrong size prefix causes no large allocation.
@@ -187,7 +188,7 @@ Result<size_t> ClientConnection::read_socket(std::span<uint8_t> bytes, int64_t d
       return static_cast<size_t>(n);
     }
     if (n == 0) {
-      return broken("closed the connection before it answered");
+      return broken(std::string(closed_before_response));
     }
     if (errno != EAGAIN && errno != EINTR) {
       return broken(std::strerror(errno));

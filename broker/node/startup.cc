@@ -16,6 +16,7 @@
 
 #include "broker/base/check.h"
 #include "broker/base/loggers.h"
+#include "broker/base/starting_line.h"
 #include "broker/config/broker_config_checks.h"
 #include "broker/core/controller/features.h"
 #include "broker/core/controller/uuids.h"
@@ -187,8 +188,7 @@ void NodeParts::warn_of_anonymous_nodes() const {
 Result<> NodeParts::start_roles() {
   warn_of_anonymous_nodes();
   if (config.is_broker) {
-    log_info(broker_logger, "[BrokerServer id={}] Transition from SHUTDOWN to STARTING",
-             config.node_id);
+    log_info(broker_logger, "[BrokerServer id={}] {}", config.node_id, starting_line);
   }
   server.start_controller_listeners();
   join_cluster();

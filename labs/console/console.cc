@@ -114,7 +114,8 @@ constexpr std::array routes = {
     Route{"POST", "api/layout",
           [](ConsoleParts& parts, const Request& request) {
             if (!parts.can_switch()) {
-              throw Refusal(403, "this console cannot start brokers", "use a terminal: ./lab switch");
+              throw Refusal(403, "this console cannot start brokers",
+                            lab_advice("use a terminal: ./lab switch"));
             }
             return change_layout(parts.plan.labs, object_in(request));
           }},
@@ -305,12 +306,12 @@ std::optional<Answer> Console::admit(Request& request, const Caller& caller) {
 
 // A console without the labs, as in Compose, has no ./lab beside it.
 Answer Console::refused(const Refusal& refusal) const {
-  if (!parts_.plan.labs.empty() || !refusal.next().contains("./lab")) {
+  if (!parts_.plan.labs.empty() || refusal.advice_kind() != Advice::Kind::LabCommand) {
     return answer_of(refusal);
   }
   const char* next = refusal.status() == 503 ? "start the brokers; with Docker: docker compose start"
                                              : "";
-  return answer_of(Refusal(refusal.status(), refusal.what(), next));
+  return answer_of(Refusal(refusal.status(), refusal.what(), Advice{.text = next}, refusal.code()));
 }
 
 asio::awaitable<Answer> Console::answer(Request request) {

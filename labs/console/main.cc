@@ -71,7 +71,7 @@ uint16_t listen(web::HttpServer& server, const Options& options) {
       throw Refusal(
           503,
           fmt::format("cannot listen on {}:{}: {}", options.address, port, error.code().message()),
-          "take another port: ./lab console --port 8090");
+          lab_advice("take another port: ./lab console --port 8090"));
     }
   }
 }

@@ -34,18 +34,40 @@ struct Answer {
   std::vector<std::pair<std::string, std::string>> headers = {};
 };
 
+// What the reader can do about a refusal. Code decides by `kind`, and only shows `text`.
+struct Advice {
+  enum class Kind { General, LabCommand, Security };
+
+  Kind kind = Kind::General;
+  std::string text;
+};
+
+// Advice that names a command of ./lab. A console without the labs does not show it.
+inline Advice lab_advice(std::string text) {
+  return {.kind = Advice::Kind::LabCommand, .text = std::move(text)};
+}
+
 // An answer that says why not. `next` is what the reader can do about it; it may be empty.
 class Refusal : public std::runtime_error {
  public:
   Refusal(int status, const std::string& message, std::string next = {})
-      : std::runtime_error(message), status_(status), next_(std::move(next)) {}
+      : Refusal(status, message, Advice{.text = std::move(next)}) {}
+  Refusal(int status, const std::string& message, Advice next, std::string code = {})
+      : std::runtime_error(message),
+        status_(status),
+        next_(std::move(next)),
+        code_(std::move(code)) {}
 
   int status() const { return status_; }
-  const std::string& next() const { return next_; }
+  const std::string& next() const { return next_.text; }
+  Advice::Kind advice_kind() const { return next_.kind; }
+  // The name of Kafka's error, such as NOT_COORDINATOR; empty if the cause is another one.
+  const std::string& code() const { return code_; }
 
  private:
   int status_;
-  std::string next_;
+  Advice next_;
+  std::string code_;
 };
 
 // The headers that decide who may ask.

@@ -87,6 +87,7 @@ def test_partitions_are_added_after_a_warning_about_keys(console, new_page):
     expect(page.get_by_role("heading")).to_contain_text("5 partitions")
     refused = console.api.json("POST", "/api/topics/growing/partitions", {"partitions": 3}, status=400)
     assert "INVALID_PARTITIONS" in refused["error"] and "create a new topic" in refused["next"]
+    assert refused["code"] == "INVALID_PARTITIONS"
 
 
 @pytest.mark.parametrize(

@@ -47,6 +47,8 @@ def test_normalizing_finds_a_schema_whose_properties_have_another_order(registry
         ("POST", "/subjects/a/versions", {"schema": {"type": "long"}}, "as a string"),
         ("POST", "/subjects/a/versions", body_of(record(("n", "strng"))), "42201 Invalid schema: the type strng"),
         ("POST", "/subjects/a/versions", body_of(record(("n", "string", None))), "the field Order.n: its default"),
+        ("POST", "/subjects/a/versions", body_of(record(("to", record(("zip",), name="Address")))),
+         "Invalid schema: the field Address.zip: it lacks"),
         ("POST", "/subjects/a/versions", body_of("message A { x", "PROTOBUF"), "line 1, column"),
         ("POST", "/subjects/a/versions", body_of(proto("")), '"schemaType": "PROTOBUF"'),
         ("POST", "/subjects/a/versions", body_of('edition = "2023";', "PROTOBUF"), "not an edition"),

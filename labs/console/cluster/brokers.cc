@@ -58,7 +58,7 @@ LocalNodes local_nodes(const std::filesystem::path& program) {
   const ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
   const json status = json::parse(end.text, nullptr, false);
   if (end.exit_code != 0 || !status.is_object()) {
-    throw Refusal(404, "there is no cluster any more", "start one: ./lab cluster 3");
+    throw Refusal(404, "there is no cluster any more", lab_advice("start one: ./lab cluster 3"));
   }
   LocalNodes local{.nodes = status["nodes"]};
   for (const json& cut : status["cuts"]) {
@@ -209,7 +209,7 @@ HostPort controller_address_of(const std::filesystem::path& program, int64_t nod
     }
   }
   throw Refusal(409, adapted("node {} is not a controller of ./lab cluster", node),
-                "start three controllers: ./lab switch three-nodes");
+                lab_advice("start three controllers: ./lab switch three-nodes"));
 }
 
 json change_layout(const std::filesystem::path& program, const json& wanted) {
@@ -228,7 +228,7 @@ json change_layout(const std::filesystem::path& program, const json& wanted) {
     throw Refusal(409, why.empty() ? end.text : why);
   }
   if (const auto next = Process::start({.arguments = {program, "_restart-console"}, .lasting = true}); !next) {
-    throw Refusal(500, next.error().message, "./lab console stop, then ./lab console");
+    throw Refusal(500, next.error().message, lab_advice("./lab console stop, then ./lab console"));
   }
   return {{"layout", layout}};
 }
@@ -240,7 +240,7 @@ json order_cluster(std::filesystem::path program, const std::string& order, json
   }
   if (program.empty()) {
     throw Refusal(409, adapted("these nodes are not of ./lab cluster"),
-                  "start such nodes: ./lab cluster 3");
+                  lab_advice("start such nodes: ./lab cluster 3"));
   }
   std::vector<std::string> words = {program.string(), "cluster", std::string(known->word)};
   add_node(words, wanted, "node");

@@ -42,10 +42,9 @@ std::set<Partition> partitions_in(const kafka::MetadataResponse& metadata) {
 int64_t offset_in(const Offsets& offsets, const Partition& partition) {
   const auto found = offsets.find(partition);
   if (found == offsets.end()) {
-    throw Refusal(503,
-                  fmt::format("no leader of {}-{} reports its offsets now", partition.first,
-                              partition.second),
-                  "start a broker of its in-sync replicas, or reset another topic alone");
+    throw without_leader(fmt::format("no leader of {}-{} reports its offsets now", partition.first,
+                                     partition.second),
+                         "start a broker of its in-sync replicas, or reset another topic alone");
   }
   return found->second;
 }

@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 #include <utility>
 
 #include "broker/client/common/text.h"
 #include "broker/client/config_file.h"
+#include "broker/client/connection_failures.h"
 #include "broker/client/metadata.h"
 #include "labs/console/server/http.h"
 
@@ -22,24 +25,27 @@ bool is_denial(kafka::ErrorCode code) {
 }
 
 // For a connection that failed before its first answer, or in place of it.
-std::string next_step_after(const kafka::Error& error, bool is_cluster) {
+Advice next_step_after(const kafka::Error& error, bool is_cluster) {
   using enum kafka::ErrorCode;
   if (error.message.starts_with(kafka::tls_failure)) {
-    return "check security.protocol and ssl.* in the file of --command-config, then start the "
-           "console again";
+    return {Advice::Kind::Security,
+            "check security.protocol and ssl.* in the file of --command-config, then start the "
+            "console again"};
   }
   if (error.code == SaslAuthenticationFailed || error.code == UnsupportedSaslMechanism ||
       error.code == IllegalSaslState) {
-    return "check security.protocol and sasl.* in the file of --command-config, then start the "
-           "console again";
+    return {Advice::Kind::Security,
+            "check security.protocol and sasl.* in the file of --command-config, then start the "
+            "console again"};
   }
   if (is_cluster) {
-    return restore_the_nodes;
+    return lab_advice(restore_the_nodes);
   }
-  const bool has_hung_up = error.message.contains("closed the connection") ||
-                           error.message.contains("reset by peer") ||
-                           error.message.contains("not a Kafka broker");
-  return std::string(has_hung_up ? kafka::give_client_properties : start_a_broker);
+  const bool has_hung_up = error.message.contains(kafka::closed_before_response) ||
+                           error.message.contains(std::strerror(ECONNRESET)) ||
+                           error.message.contains(kafka::not_a_broker);
+  return has_hung_up ? Advice{.text = std::string(kafka::give_client_properties)}
+                     : lab_advice(start_a_broker);
 }
 
 int status_of(kafka::ErrorCode code) {
@@ -90,17 +96,24 @@ std::vector<HostPort> addresses_of(std::string_view bootstrap) {
 void check(int16_t error_code, std::string_view what, const std::optional<std::string>& message) {
   const auto code = static_cast<kafka::ErrorCode>(error_code);
   if (code != kafka::ErrorCode::None) {
+    const char* next = is_denial(code)
+                           ? "give the console's principal that right with kafka-acls.sh, "
+                             "or log in as another one: --command-config FILE"
+                           : "";
     throw Refusal(status_of(code),
                   fmt::format("{}: {}: {}", what, kafka::name(code),
                               message.value_or(std::string(kafka::describe(code)))),
-                  is_denial(code) ? "give the console's principal that right with kafka-acls.sh, "
-                                    "or log in as another one: --command-config FILE"
-                                  : "");
+                  Advice{.text = next}, std::string(kafka::name(code)));
   }
 }
 
+Refusal without_leader(const std::string& message, std::string next) {
+  return Refusal(503, message, Advice{.text = std::move(next)},
+                 std::string(kafka::name(kafka::ErrorCode::LeaderNotAvailable)));
+}
+
 bool is_about_security(const Refusal& refusal) {
-  return refusal.next().starts_with("check security.protocol");
+  return refusal.advice_kind() == Advice::Kind::Security;
 }
 
 KafkaCalls::KafkaCalls(std::string_view bootstrap, std::string_view client_id,
@@ -191,8 +204,8 @@ HostPort leader_of(const kafka::MetadataResponse& metadata, std::string_view top
         return address_of(metadata, each.leader_id);
       }
       if (each.partition_index == partition) {
-        throw Refusal(503, fmt::format("{}-{} has no leader now", topic, partition),
-                      "restart a broker of its in-sync replicas");
+        throw without_leader(fmt::format("{}-{} has no leader now", topic, partition),
+                             "restart a broker of its in-sync replicas");
       }
     }
   }

@@ -37,6 +37,9 @@ struct Reply {
 void check(int16_t error_code, std::string_view what,
            const std::optional<std::string>& message = std::nullopt);
 
+// The refusal for a partition that has no leader. Its code is LEADER_NOT_AVAILABLE.
+Refusal without_leader(const std::string& message, std::string next);
+
 // Whether TLS or the login failed: asking again will not help.
 bool is_about_security(const Refusal& refusal);
 

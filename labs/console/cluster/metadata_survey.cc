@@ -94,7 +94,7 @@ Survey MetadataSurvey::ask(const std::map<int32_t, HostPort>& witnesses, const R
     survey.source = witnesses.at(source);
     survey.refusal.reset();
   } else if (!survey.refusal) {
-    survey.refusal = Refusal(503, "no broker answers", "start one: ./lab up");
+    survey.refusal = Refusal(503, "no broker answers", lab_advice("start one: ./lab up"));
   }
   return survey;
 }

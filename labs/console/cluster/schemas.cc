@@ -126,7 +126,7 @@ json Schemas::list() {
 json Schemas::describe(const std::string& subject, int32_t version) {
   if (!has_topic()) {
     throw Refusal(404, fmt::format("there is no subject {}", subject),
-                  "start a registry: ./lab up --registry");
+                  lab_advice("start a registry: ./lab up --registry"));
   }
   return replica_.with_store([&](const Store& store) -> json {
     const schemas::VersionKey key = version_in(store, subject, version);

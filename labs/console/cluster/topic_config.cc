@@ -107,7 +107,8 @@ void check_change(int16_t error_code, const std::string& what,
                        : refusal.status() == 404
                            ? "see the Topics page for the topics that exist"
                            : "a change needs the active controller: see the Cluster page";
-    throw Refusal(refusal.status(), refusal.what(), refusal.next().empty() ? next : refusal.next());
+    throw Refusal(refusal.status(), refusal.what(),
+                  Advice{.text = refusal.next().empty() ? next : refusal.next()}, refusal.code());
   }
 }
 

@@ -37,15 +37,16 @@ json path_in_page_files() {
 
 json Course::ask(const json& question) const {
   if (plan_.program.empty()) {
-    throw Refusal(404, "this console has no labs",
-                  "run ./lab up on your own machine, and open the address that it prints");
+    throw Refusal(
+        404, "this console has no labs",
+        lab_advice("run ./lab up on your own machine, and open the address that it prints"));
   }
   const std::vector<std::string> words = {plan_.program.string(), "_page", json_line(question),
                                           "--json"};
   const ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
   json answer = parse_json(end.text);
   if (!answer.is_object()) {
-    throw Refusal(500, "the labs cannot be read", "see: ./lab list");
+    throw Refusal(500, "the labs cannot be read", lab_advice("see: ./lab list"));
   }
   if (end.exit_code != 0) {
     throw Refusal(answer.value("status", 500), answer.value("error", ""), answer.value("next", ""));
@@ -130,7 +131,8 @@ json Course::run(std::vector<std::string> words, const std::string& lab, const j
 
 void Course::require_orders() const {
   if (const std::string why = why_no_orders(); !why.empty()) {
-    throw Refusal(403, "labs are not started or graded here: " + why, "use a terminal: ./lab list");
+    throw Refusal(403, "labs are not started or graded here: " + why,
+                  lab_advice("use a terminal: ./lab list"));
   }
 }
 
@@ -138,7 +140,7 @@ json Course::files(const Request& request) {
   require_orders();
   if (!request.is_of_learner) {
     throw Refusal(401, "a learner's files need the console's token",
-                  "run ./lab console, and open the address of the labs that it prints");
+                  lab_advice("run ./lab console, and open the address of the labs that it prints"));
   }
   const std::string folder = ask({{"what", "state"}, {"lab", request.path.at(2)}}).at("folder");
   if (request.method == "GET") {

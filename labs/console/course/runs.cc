@@ -120,7 +120,8 @@ class KeptFile {
 
 void Runs::require_program() const {
   if (program_.empty()) {
-    throw Refusal(404, "this console has no labs", "start it in the checkout: ./lab console");
+    throw Refusal(404, "this console has no labs",
+                  lab_advice("start it in the checkout: ./lab console"));
   }
 }
 
@@ -152,7 +153,7 @@ json Runs::list() {
   const ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
   const json listed = parse_json(end.text);
   if (end.exit_code != 0 || !listed.is_object()) {
-    throw Refusal(500, "the labs cannot be listed", "see: ./lab list");
+    throw Refusal(500, "the labs cannot be listed", lab_advice("see: ./lab list"));
   }
   json answer = {{"labs", json::array()}, {"runs", json::array()}};
   for (const json& lab : listed.value("labs", json::array())) {

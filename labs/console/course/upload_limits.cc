@@ -32,7 +32,7 @@ void check_upload(std::string_view file) {
       throw Refusal(413,
                     fmt::format("the run has more than {} entries, or more than {} MiB of records",
                                 uploaded_entries_max, uploaded_hole_bytes_max >> 20),
-                    "read it in a terminal: ./lab evidence FILE");
+                    lab_advice("read it in a terminal: ./lab evidence FILE"));
     }
   }
 }

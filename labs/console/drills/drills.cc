@@ -74,7 +74,8 @@ int status_of(std::string_view code) {
 
 void require(bool is_allowed, const char* what) {
   if (!is_allowed) {
-    throw Refusal(403, fmt::format("this console cannot {}", what), "use a terminal: ./lab drill");
+    throw Refusal(403, fmt::format("this console cannot {}", what),
+                  lab_advice("use a terminal: ./lab drill"));
   }
 }
 
@@ -136,8 +137,9 @@ json Drills::change_service(const Request& request) const {
 
 json Drills::run(Words words, const Request& request) const {
   if (plan_.program.empty()) {
-    throw Refusal(404, "this console has no drills",
-                  "run ./lab up on your own machine, and open the address that it prints");
+    throw Refusal(
+        404, "this console has no drills",
+        lab_advice("run ./lab up on your own machine, and open the address that it prints"));
   }
   words.insert(words.begin(), {plan_.program.string(), "drill"});
   words.emplace_back("--json");
@@ -149,7 +151,7 @@ json Drills::run(Words words, const Request& request) const {
   json answer = parse_json(end.text);
   if (!answer.is_object()) {
     throw Refusal(500, fmt::format("the command drill {} returned no result", words[2]),
-                  "see why in a terminal: ./lab drill " + words[2]);
+                  lab_advice("see why in a terminal: ./lab drill " + words[2]));
   }
   if (answer.contains("error")) {
     throw Refusal(status_of(answer.value("code", "failed")), answer.value("error", ""),
@@ -188,7 +190,7 @@ void Drills::restart_if_replaced(const std::string& active_before) {
       Process::start({.arguments = {plan_.program, "_restart-console"}, .lasting = true});
   if (!next) {
     pending_ = nullptr;
-    throw Refusal(500, next.error().message, "./lab console stop, then ./lab console");
+    throw Refusal(500, next.error().message, lab_advice("./lab console stop, then ./lab console"));
   }
 }
 

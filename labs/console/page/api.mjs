@@ -1,9 +1,11 @@
 // The console's server: labs/console. Errors are { error, next }: what is wrong, and what to do.
+// An error of Kafka also has its name as `code`.
 export class ApiError extends Error {
-  constructor(message, next, status) {
+  constructor(message, next, status, code) {
     super(message);
     this.next = next;
     this.status = status;
+    this.code = code;
   }
 }
 
@@ -29,7 +31,7 @@ async function ask(path, options) {
   const isJson = response.headers.get('Content-Type')?.startsWith('application/json');
   const answer = isJson ? await response.json() : { error: await response.text() };
   throw new ApiError(answer.error || `The console returned status ${response.status}`, answer.next,
-                     response.status);
+                     response.status, answer.code);
 }
 
 export const json = (response) => response.json();

@@ -6,7 +6,16 @@ const retry_ms = 100;
 const tries_max = 80;
 
 // Kafka's retriable errors, which a new topic, group or segment causes for a moment.
-const retriable = /UNKNOWN_TOPIC|NOT_LEADER|no leader|COORDINATOR|OFFSET_OUT_OF_RANGE/;
+const retriable = new Set([
+  'UNKNOWN_TOPIC_OR_PARTITION',
+  'UNKNOWN_TOPIC_ID',
+  'NOT_LEADER_OR_FOLLOWER',
+  'LEADER_NOT_AVAILABLE',
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'COORDINATOR_NOT_AVAILABLE',
+  'NOT_COORDINATOR',
+  'OFFSET_OUT_OF_RANGE',
+]);
 
 /** @type {<T>(request: () => Promise<T>) => Promise<T>} */
 export async function patiently(request) {
@@ -14,7 +23,7 @@ export async function patiently(request) {
     try {
       return await request();
     } catch (/** @type {any} */ error) {
-      if (tries === tries_max || !retriable.test(error.message)) throw error;
+      if (tries === tries_max || !retriable.has(error.code)) throw error;
       await new Promise((done) => setTimeout(done, retry_ms));
     }
   }

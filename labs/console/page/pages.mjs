@@ -1,46 +1,9 @@
-// All pages. The router takes the first one whose path fits. The server (server/page_files.cc) reads the
-// paths from this file, and returns 404 for any other address. All state that is worth a link is in the address.
-//
-// In a path, * is any part, ? is a part that may be missing, and ** is one or more parts.
+// The router and the navigation. The router takes the first page of routes.mjs whose path fits, and the server
+// returns 404 for any other address. All state that is worth a link is in the address.
 import { t } from './labels.mjs';
+import { routes } from './routes.mjs';
 
-/**
- * @typedef {object} Page
- * @property {string} path
- * @property {string} module in places/
- * @property {string} [tab] the address of the tab that is marked, if it is not the path's first part
- * @property {boolean} [isPlain] it does not need places.css
- */
-
-/** @type {Page[]} */
-const pages = [
-  { path: '/', module: 'wire', isPlain: true },
-  { path: '/start', module: 'start', tab: '/course' },
-  { path: '/course', module: 'course' },
-  { path: '/course/end', module: 'course_end' },
-  { path: '/labs', module: 'labs' },
-  { path: '/lab/**', module: 'lab', tab: '/course' },
-  { path: '/drills', module: 'drills' },
-  { path: '/drill/?', module: 'drill', tab: '/course' },
-  { path: '/notes/**', module: 'note', tab: '/notes/README.md' },
-  { path: '/t', module: 'topics' },
-  { path: '/t/*/config', module: 'topic_config' },
-  { path: '/t/*/?/?', module: 'topic' }, // name, partition, offset
-  { path: '/groups/?', module: 'groups' },
-  { path: '/experiments', module: 'experiments' },
-  { path: '/experiments/partitions', module: 'log_experiment', tab: '/course' },
-  { path: '/experiments/retention', module: 'log_experiment', tab: '/course' },
-  { path: '/experiments/delivery', module: 'log_experiment', tab: '/course' },
-  { path: '/experiment', module: 'experiment', tab: '/course' },
-  { path: '/quorum', module: 'quorum', tab: '/course' },
-  { path: '/cluster', module: 'cluster' },
-  { path: '/runs', module: 'runs' },
-  { path: '/run/*', module: 'run', tab: '/runs', isPlain: true },
-  { path: '/diagnoses', module: 'diagnoses' },
-  { path: '/acls', module: 'acls' },
-  { path: '/schemas', module: 'schemas' },
-  { path: '/schemas/*/?', module: 'subject' }, // name, version
-];
+/** @typedef {import('./routes.mjs').Page} Page */
 
 /** @type {(path: string) => string[]} */
 export const partsOf = (path) => path.split('/').filter(Boolean);
@@ -52,7 +15,7 @@ const fits = (pattern, parts) =>
 
 /** @type {(path: string) => Page} */
 export const pageAt = (path) =>
-  pages.find((page) => fits(partsOf(page.path), partsOf(path))) ?? { path, module: 'missing' };
+  routes.find((page) => fits(partsOf(page.path), partsOf(path))) ?? { path, module: 'missing' };
 
 // The navigation has three groups: for learning, for looking at the cluster, and behind "More".
 export const tabs = () => [

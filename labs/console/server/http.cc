@@ -25,8 +25,11 @@ Answer answer_of(const json& value, int status) {
 }
 
 Answer answer_of(const Refusal& refusal) {
-  return answer_of({{"error", refusal.what()}, {"next", adapted_text(refusal.next())}},
-                   refusal.status());
+  json body = {{"error", refusal.what()}, {"next", adapted_text(refusal.next())}};
+  if (!refusal.code().empty()) {
+    body["code"] = refusal.code();
+  }
+  return answer_of(body, refusal.status());
 }
 
 json object_in(const Request& request) {

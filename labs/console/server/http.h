@@ -12,8 +12,10 @@ namespace kraftlab::console {
 
 namespace asio = boost::asio;
 using nlohmann::json;
+using web::Advice;
 using web::Answer;
 using web::Caller;
+using web::lab_advice;
 using web::Query;
 using web::Refusal;
 using web::Request;

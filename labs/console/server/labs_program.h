@@ -20,7 +20,7 @@ inline ProgramOutput run_labs_program(const Command& command,
   const std::string& program = command.arguments.at(0);
   if (access(program.c_str(), X_OK) != 0) {
     throw Refusal(500, fmt::format("{} cannot be started: {}", program, std::strerror(errno)),
-                  "build it: ./lab build");
+                  lab_advice("build it: ./lab build"));
   }
   auto ended = output_of(command, std::chrono::steady_clock::now() + time_max);
   if (!ended) {

@@ -42,15 +42,15 @@ std::optional<std::string_view> embedded_file(std::string_view name) {
   return std::nullopt;
 }
 
-// The patterns that follow "path: '" in pages.mjs, which explains them.
+// The paths of routes.mjs, which explains them, without their first slash. That file's one statement
+// assigns a JSON array.
 std::vector<std::string> page_patterns() {
-  constexpr std::string_view opening = "path: '/";
-  const std::string_view table = embedded_file("pages.mjs").value_or("");
+  std::string_view table = embedded_file("routes.mjs").value_or("");
+  table = table.substr(0, table.rfind(';'));
+  table.remove_prefix(table.rfind('=') + 1);
   std::vector<std::string> patterns;
-  for (size_t at = table.find(opening); at != std::string_view::npos;
-       at = table.find(opening, at)) {
-    at += opening.size();
-    patterns.emplace_back(table.substr(at, table.find('\'', at) - at));
+  for (const json& page : json::parse(table)) {
+    patterns.push_back(page.at("path").get<std::string>().substr(1));
   }
   return patterns;
 }

@@ -4,8 +4,12 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <iterator>
 #include <random>
+#include <set>
+#include <sstream>
 
+#include "broker/base/starting_line.h"
 #include "broker/base/text.h"
 #include "broker/config/properties.h"
 #include "labs/local/os/installation.h"
@@ -271,14 +275,15 @@ Result<> Cluster::await_node(int id) {
 
 Result<> Cluster::await_process(int id) {
   const fs::path log = folder_of(id) / "server.log";
-  return wait_for_text(log, "from SHUTDOWN to STARTING", *nodes_.at(id).process,
+  return wait_for_text(log, kafka::starting_line, *nodes_.at(id).process,
                        steady_clock::now() + broker_start_max)
              ? Result<>{}
              : start_failure(id, log);
 }
 
 Result<std::vector<int>> Cluster::missing_voters(int id) {
-  const std::string cut_links = TRY(cuts());
+  std::istringstream listed(TRY(cuts()));
+  const std::set<std::string> cut_links(std::istream_iterator<std::string>(listed), {});
   std::vector<int> missing;
   size_t voters = 0;
   for (const auto& [other, node] : nodes_) {

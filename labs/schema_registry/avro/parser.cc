@@ -267,7 +267,7 @@ class Parser {
       }
       Field& field = record.fields.emplace_back(Field{.name = *name});
       if (const auto filled = fill_field(field, described, record.name.space); !filled) {
-        const bool has_place = filled.error().starts_with("the field ");
+        const bool has_place = std::exchange(error_names_field_, true);
         return has_place
                    ? filled
                    : invalid("the field {}.{}: {}", record.name.simple, *name, filled.error());
@@ -347,7 +347,8 @@ class Parser {
 
   Graph& graph_;
   bool is_strict_ = false;
-  bool checks_all_ = false;  // Whether namespaces and defaults are checked too.
+  bool checks_all_ = false;         // Whether namespaces and defaults are checked too.
+  bool error_names_field_ = false;  // An error ends the parse, and names only the innermost field.
   size_t referenced_types_ = 0;
   std::map<std::string, Type*> named_;
 };

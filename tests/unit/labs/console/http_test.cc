@@ -70,6 +70,11 @@ TEST(ConsoleHttp, ARefusalSaysWhatToDo) {
             (json{{"error", "there is no topic \"a\xEF\xBF\xBD\""}, {"next", "create it"}}));
 }
 
+TEST(ConsoleHttp, ARefusalWithAnErrorOfKafkaHasItsCode) {
+  const Answer answer = answer_of(Refusal(503, "any words", Advice{}, "NOT_COORDINATOR"));
+  EXPECT_EQ(json::parse(answer.body)["code"], "NOT_COORDINATOR");
+}
+
 TEST(ConsoleHttp, ABodyThatIsNoObjectIsRefused) {
   EXPECT_EQ(object_in({.body = R"({"name":"a"})"})["name"], "a");
   for (const char* body : {"", "[]", "{", "7"}) {
