@@ -35,9 +35,9 @@ constexpr Term commit_position{.usual = "commit()",
 
 // A consumer learns of the partition's end half a second after the last payment. The first shipment
 // is confirmed later than that, so that a commit which does not wait for it comes too early.
-RunData data_of(uint64_t seed, int version) {
+RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "02", .seed = seed, .lab_version = std::max(version, 1)};
+  RunData data{.lab = "02", .seed = seed, .lab_version = 2};
   const uint64_t count = make.number(24, 60);
   for (uint64_t i = 0; i < count; ++i) {
     const std::string id = make.word(8);
@@ -54,14 +54,8 @@ RunData data_of(uint64_t seed, int version) {
   data.topics = {{.name = std::string(topic_name)},
                  {.name = std::string(payments_topic), .fill = "payments", .secret = true},
                  {.name = std::string(shipping_topic)}};
-  if (version >= 2) {
-    data.faults = {"delay Produce of shipping at record 1 after 1500 ms"};
-  }
+  data.faults = {"delay Produce of shipping at record 1 after 1500 ms"};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 2);
 }
 
 // What is left of a JSON text, however a library has printed it.
@@ -253,7 +247,7 @@ LabCode first_program_lab() {
           .make_data = make_data,
           .rules = lab_rules,
           .idle_limit_s = 35,
-          .make_earlier_data = data_of,
+          .make_earlier_data = earlier_first_program_data,
           .step_checks = first_program_step_checks()};
 }
 

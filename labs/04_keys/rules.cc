@@ -53,7 +53,7 @@ std::vector<Order> orders_of(const RunData& run) {
 }
 
 // Three customers for each partition, so that every run has work for all of them.
-RunData data_of(uint64_t seed, int version) {
+RunData make_data(uint64_t seed) {
   WordMaker make(seed);
   std::vector<std::string> customers;
   std::vector<int> have(partition_count, 0);
@@ -64,7 +64,7 @@ RunData data_of(uint64_t seed, int version) {
       customers.push_back(std::move(name));
     }
   }
-  RunData data{.lab = "04", .seed = seed};
+  RunData data{.lab = "04", .seed = seed, .lab_version = 2};
   const uint64_t count = make.number(60, 90);
   for (uint64_t i = 0; i < count; ++i) {
     const std::string& customer =
@@ -85,22 +85,15 @@ RunData data_of(uint64_t seed, int version) {
                   .keyed = true,
                   .secret = true},
                  {.name = std::string(receipts_topic)}};
-  if (version >= 2) {
-    data.lab_version = 2;
-    for (const std::string& customer : customers) {
-      for (uint64_t i = make.number(1, 3); i > 0; --i) {
-        data.lists[".meanwhile"].push_back(
-            fmt::format("{}:{} ordered {}", customer, customer, make.word(8)));
-      }
+  for (const std::string& customer : customers) {
+    for (uint64_t i = make.number(1, 3); i > 0; --i) {
+      data.lists[".meanwhile"].push_back(
+          fmt::format("{}:{} ordered {}", customer, customer, make.word(8)));
     }
-    data.faults = {fmt::format("delay Produce of orders at record {} after 400 ms",
-                               data.list("earlier").size() + 1)};
   }
+  data.faults = {fmt::format("delay Produce of orders at record {} after 400 ms",
+                             data.list("earlier").size() + 1)};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 2);
 }
 
 // The Java producer writes again while the program waits for its first answer.
@@ -393,7 +386,7 @@ LabCode keys_lab() {
           .rules = lab_rules,
           .cue = cue,
           .idle_limit_s = 35,
-          .make_earlier_data = data_of};
+          .make_earlier_data = earlier_keys_data};
 }
 
 }  // namespace kraftlab

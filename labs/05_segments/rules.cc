@@ -20,7 +20,6 @@ namespace kraftlab {
 namespace {
 
 constexpr const char* topic_name = "decoded";
-constexpr int lab_version = 5;
 constexpr int segment_count = 3;
 constexpr int batches_each = 8;
 constexpr size_t damaged_count = 3;  // so many that their places cannot be guessed
@@ -79,7 +78,7 @@ void damage(Batch& batch) {
   batch.bytes[batch.bytes.size() - 1 - value.size() + digit] ^= 1;  // the number of headers is last
 }
 
-MadeLog make_log(uint64_t seed, int version) {
+MadeLog make_log(uint64_t seed, const LogTraits& traits) {
   WordMaker make(seed);
   MadeLog log;
   const std::set<int> damaged = damaged_batches(make);
@@ -90,11 +89,11 @@ MadeLog make_log(uint64_t seed, int version) {
     for (int i = 0; i < batches_each; ++i) {
       const int number = segment * batches_each + i;
       const bool is_damaged = damaged.contains(number);
-      const bool has_damaged_header = version >= 4 && number == *damaged.rbegin();
+      const bool has_damaged_header = traits.has_damaged_header && number == *damaged.rbegin();
       const bool is_compressed = i + 1 == batches_each || has_damaged_header ||
                                  (i > 0 && !is_damaged && make.number(0, 2) == 0);
-      Batch batch = make_batch(make, offset, is_compressed, version >= 4 && segment == 1,
-                               version >= 5 ? 47 : 1,  // so some varints have two bytes
+      Batch batch = make_batch(make, offset, is_compressed,
+                               traits.has_log_append_time && segment == 1, traits.timestamp_gap_ms,
                                msg("{}, the batch at byte {}", name, file.size()));
       for (LogRecord& record : batch.records) {
         record.batch = number;
@@ -119,9 +118,10 @@ MadeLog make_log(uint64_t seed, int version) {
 // The evidence has only the files' names, so the program's output tells which log it was given.
 MadeLog log_of(const Model& model) {
   constexpr size_t samples_max = 20;
+  const LogTraits traits = log_traits_of(model.run);
   {
     const LegacyArmOrder order;
-    MadeLog log = make_log(model.run.seed, model.run.lab_version);
+    MadeLog log = make_log(model.run.seed, traits);
     for (size_t at = 0; at < std::min(model.records.size(), samples_max); ++at) {
       const std::string value = model.records[at].value.value_or("");
       if (std::ranges::any_of(log.intact, [&](const LogRecord& own) { return value.contains(own.value); })) {
@@ -129,24 +129,20 @@ MadeLog log_of(const Model& model) {
       }
     }
   }
-  return make_log(model.run.seed, model.run.lab_version);
+  return make_log(model.run.seed, traits);
 }
 
 BinaryFiles make_files(uint64_t seed) {
-  return make_log(seed, lab_version).files;
+  return make_log(seed, {}).files;
 }
 
-RunData data_of(uint64_t seed, int version) {
-  RunData data{.lab = "05", .seed = seed, .lab_version = std::max(version, 3)};
+RunData make_data(uint64_t seed) {
+  RunData data{.lab = "05", .seed = seed, .lab_version = 5};
   for (const auto& [name, bytes] : make_files(seed)) {
     data.lists["segments"].push_back(name);
   }
   data.topics = {{.name = topic_name}};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, lab_version);
 }
 
 // The tool that was to do the program's work; empty: none.
@@ -407,7 +403,7 @@ LabCode segments_lab() {
           .rules = lab_rules,
           .make_files = make_files,
           .idle_limit_s = 20,
-          .make_earlier_data = data_of,
+          .make_earlier_data = earlier_segments_data,
           .step_checks = segments_step_checks()};
 }
 

@@ -80,12 +80,8 @@ ExpectedRecord address_in(const std::string& line) {
 }  // namespace
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
-}
-
-RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "06", .seed = seed, .lab_version = std::max(version, 2)};
+  RunData data{.lab = "06", .seed = seed, .lab_version = 3};
   Customers customers(make);
   for (const int day : writing) {
     for (uint64_t left = make.number(8, 20); left > 0; --left) {
@@ -109,10 +105,8 @@ RunData data_of(uint64_t seed, int version) {
     const auto [value, key, headers] = address_in(line);
     changes.push_back(key.value_or("") + (value ? ":" + *value : ""));
   }
-  if (version >= 3) {  // a customer who leaves and comes back
-    const std::string name = make.word(7);
-    changes.insert(changes.end(), {name, fmt::format("{}:1 {}", name, make.word(9))});
-  }
+  const std::string name = make.word(7);  // a customer who leaves and comes back
+  changes.insert(changes.end(), {name, fmt::format("{}:1 {}", name, make.word(9))});
   add_morning_records(data, reading, "addresses", changes);
   return data;
 }

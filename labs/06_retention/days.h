@@ -18,7 +18,6 @@ namespace kraftlab::days {
 inline constexpr std::array writing = {1, 4, 7};
 inline constexpr int reading = 9;
 
-RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 
 // What the day's file for `visits` or `addresses` says.
@@ -33,5 +32,8 @@ Frame last_morning(const Model& model);
 
 // Partition 0 before that write, or at the end of an earlier day.
 kafka::evidence::LogState log_on(const Model& model, std::string_view topic, int day);
+
+// For the runs of the lab's earlier versions (earlier_versions.cc).
+RunData earlier_data(uint64_t seed, int version);
 
 }  // namespace kraftlab::days

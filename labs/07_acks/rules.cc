@@ -44,42 +44,24 @@ constexpr Term no_idempotence{.usual = "enable.idempotence=false",
                               .kafka_python = "enable_idempotence=False",
                               .franz_go = "kgo.DisableIdempotentWrite()"};
 
-RunData with_orders(RunData data, WordMaker& make, uint64_t count) {
-  for (uint64_t i = 0; i < count; ++i) {
+RunData make_data(uint64_t seed) {
+  WordMaker make(seed);
+  RunData data{.lab = "07", .seed = seed, .lab_version = 3};
+  for (uint64_t left = make.number(390, 420); left > 0; --left) {
     data.lists["orders"].push_back(
         random_line(make, "order {} for {} EUR", {a_word(8), a_number(1, 900)}));
   }
   data.topics = {{.name = orders_topic}, {.name = ledger_topic}};
-  return data;
-}
-
-std::string refusal_at(uint64_t record) {
-  return fmt::format("error POLICY_VIOLATION Produce of orders at record {}", record);
-}
-
-RunData data_of(uint64_t seed, int version) {
-  WordMaker make(seed);
-  if (version < 2) {
-    RunData data = with_orders({.lab = "07", .seed = seed}, make, make.number(80, 120));
-    data.faults = {refusal_at(make.number(15, 45))};
-    return data;
-  }
-  RunData data =
-      with_orders({.lab = "07", .seed = seed, .lab_version = version}, make, make.number(390, 420));
   for (size_t i = 0; i < refusal_count; ++i) {
     const size_t first = batch_records_max + 1 + i * (refusal_span + batch_records_max);
-    data.faults.push_back(refusal_at(make.number(first, first + refusal_span - 1)));
+    // The last error is another one, because the lab's text does not name every error.
+    data.faults.push_back(fmt::format("error {} Produce of orders at record {}",
+                                      i + 1 < refusal_count ? "POLICY_VIOLATION" : "INVALID_RECORD",
+                                      make.number(first, first + refusal_span - 1)));
   }
-  if (version >= 3) {  // a program that waits only for a while misses the later reports
-    data.faults.front() += " after 6000 ms";
-    std::string& last = data.faults.back();  // and the text does not name every error
-    last = "error INVALID_RECORD" + last.substr(last.find(" Produce"));
-  }
+  // A program that waits only for a while misses the later reports.
+  data.faults.front() += " after 6000 ms";
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
 }
 
 // A fault refuses a whole request. One producer may have put records of the ledger into it, too.
@@ -345,7 +327,7 @@ LabCode acks_lab() {
           .make_data = make_data,
           .rules = lab_rules,
           .idle_limit_s = 35,
-          .make_earlier_data = data_of};
+          .make_earlier_data = earlier_acks_data};
 }
 
 }  // namespace kraftlab

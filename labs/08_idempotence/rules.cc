@@ -31,10 +31,10 @@ constexpr Term delivery_timeout{.usual = "delivery.timeout.ms",
                                 .aiokafka = "request_timeout_ms",
                                 .franz_go = "kgo.RecordDeliveryTimeout"};
 
-// No request is lost in it.
-RunData first_data(uint64_t seed, uint64_t refused_record_max) {
+// The request is lost first: after a lost answer, a client may have nothing more to send.
+RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "08", .seed = seed};
+  RunData data{.lab = "08", .seed = seed, .lab_version = 3};
   const uint64_t count = make.number(100, 140);
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["payments"].push_back(
@@ -42,31 +42,14 @@ RunData first_data(uint64_t seed, uint64_t refused_record_max) {
   }
   data.topics = {{.name = std::string(topic_name)}};
   data.faults = {
+      // In the starter's first batch, so that its second overtakes it before the next fault.
       fmt::format("error NOT_ENOUGH_REPLICAS Produce of payments at record {} after 300 ms",
-                  make.number(3, refused_record_max)),
+                  make.number(3, 10)),
+      "error NOT_ENOUGH_REPLICAS Produce of payments at record 25 after 1200 ms",
+      fmt::format("refuse Produce of payments at record {} times 2",
+                  WordMaker(seed).number(35, 48)),
       fmt::format("lose Produce of payments at record {}", make.number(55, 75))};
   return data;
-}
-
-// The request is lost first: after a lost answer, a client may have nothing more to send.
-RunData data_of(uint64_t seed, int version) {
-  // In the starter's first batch, so that its second overtakes it before the next fault.
-  RunData data = first_data(seed, version >= 3 ? 10 : 12);
-  data.lab_version = std::max(version, 1);
-  if (version >= 2) {
-    data.faults.insert(data.faults.begin() + 1,
-                       fmt::format("refuse Produce of payments at record {}{}",
-                                   WordMaker(seed).number(35, 48), version >= 3 ? " times 2" : ""));
-  }
-  if (version >= 3) {
-    data.faults.insert(data.faults.begin() + 1,
-                       "error NOT_ENOUGH_REPLICAS Produce of payments at record 25 after 1200 ms");
-  }
-  return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
 }
 
 const Exchange* lost_answer(const Model& model) {
@@ -303,7 +286,11 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode idempotence_lab() {
-  return {.id = "08", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35, .make_earlier_data = data_of};
+  return {.id = "08",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .idle_limit_s = 35,
+          .make_earlier_data = earlier_idempotence_data};
 }
 
 }  // namespace kraftlab

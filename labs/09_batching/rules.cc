@@ -41,9 +41,9 @@ constexpr Term batch_limit{.usual = "batch.size, batch.num.messages",
                            .franz_go = "kgo.ProducerBatchMaxBytes",
                            .java = "batch.size"};
 
-RunData data_of(uint64_t seed, int version) {
+RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "09", .seed = seed, .lab_version = std::max(version, 1)};
+  RunData data{.lab = "09", .seed = seed, .lab_version = 2};
   const uint64_t count = make.number(260, 290);
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["readings"].push_back(
@@ -52,14 +52,8 @@ RunData data_of(uint64_t seed, int version) {
   }
   data.topics = {{.name = topic_name}};
   data.acts = {{{"GAP_MS", std::to_string(gap_ms)}}};
-  if (version >= 2) {
-    data.faults = {fmt::format("delay Produce of readings at record {} after 400 ms", count)};
-  }
+  data.faults = {fmt::format("delay Produce of readings at record {} after 400 ms", count)};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 2);
 }
 
 // The program stands still for a moment. Timestamps from a clock then have a gap.
@@ -400,7 +394,7 @@ constexpr Rule lab_rules[] = {
 
 LabCode batching_lab() {
   return {.id = "09", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 20,
-          .make_earlier_data = data_of,
+          .make_earlier_data = earlier_batching_data,
           .step_checks = batching_step_checks()};
 }
 

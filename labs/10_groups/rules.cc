@@ -36,11 +36,9 @@ constexpr int32_t session_ms_max = 15'000;
 // The killed packer's last parcel is not stored, so a commit before the work loses it. The slow parcel
 // usually meets a rebalance. A second one comes when the group is stable, as only then does a client
 // commit by itself: it takes longer than auto.commit.interval.ms.
-RunData data_of(uint64_t seed, int version) {
+RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "10", .seed = seed, .lab_version = std::max(version, 1)};
-  const std::string_view death = version >= 2 ? "stall" : "mute";
-  const uint64_t slowest_ms = version >= 3 ? slow_ms : slow_ms_min;
+  RunData data{.lab = "10", .seed = seed, .lab_version = 6};
   std::vector<int> have(partition_count, 0);
   const int slow_partition = static_cast<int>(make.number(0, partition_count - 1));
   const int slow_place = static_cast<int>(make.number(12, parcels_each - 1));
@@ -54,7 +52,7 @@ RunData data_of(uint64_t seed, int version) {
       parcels.push_back(
           random_line(make, "{}:parcel {} takes {} ms",
                       {the_text(street), a_word(8),
-                       slow ? the_text(std::to_string(slowest_ms)) : a_number(10, 25)}));
+                       slow ? the_text(std::to_string(slow_ms)) : a_number(10, 25)}));
       ++place;
     }
   }
@@ -65,40 +63,28 @@ RunData data_of(uint64_t seed, int version) {
                  {.name = std::string(packed_topic)}};
   data.faults = {
       fmt::format("mark Produce of packed at record {} then start 3", make.number(6, 10)),
-      fmt::format("{} Produce of packed at record {}", death, make.number(24, 36))};
-  if (version >= 3) {
-    const std::string street = make.word(6);
-    data.lists[".later"] = {fmt::format("{}:parcel {} takes {} ms", street, make.word(8), slow_ms)};
-  }
-  if (version >= 3 && version < 6) {
-    data.faults.emplace_back("delay Produce of packed at record 1 after 700 ms");
-  }
+      fmt::format("stall Produce of packed at record {}", make.number(24, 36))};
+  const std::string slow_street = make.word(6);
+  data.lists[".later"] = {
+      fmt::format("{}:parcel {} takes {} ms", slow_street, make.word(8), slow_ms)};
   // The probe: the last poll of each packer returns records of all its partitions.
-  for (int partition = 0; version >= 4 && partition < partition_count;) {
+  for (int partition = 0; partition < partition_count;) {
     if (const std::string street = make.word(6); partition_of(street, partition_count) == partition) {
       auto& later = data.lists[".later"];
       later.insert(later.begin(), fmt::format("{}:parcel {} takes 10 ms", street, make.word(8)));
       ++partition;
     }
   }
-  if (version >= 4) {
-    const std::string last = fmt::format("parcel {} takes 10 ms", make.word(8));
-    const std::string street = make.word(6);
-    add_probe_input(data, street + ":" + last, last);
-    if (version >= 5) {
-      const std::string next = fmt::format("parcel {} takes 10 ms", make.word(8));
-      add_probe_input(data, street + ":" + next, next);
-    }
-  }
+  const std::string last = fmt::format("parcel {} takes 10 ms", make.word(8));
+  const std::string street = make.word(6);
+  add_probe_input(data, street + ":" + last, last);
+  const std::string next = fmt::format("parcel {} takes 10 ms", make.word(8));
+  add_probe_input(data, street + ":" + next, next);
   data.together = true;
   data.broker = with_session_timeout(3'000);
   data.acts = {
       {{"CLIENT_ID", "packer-1"}}, {{"CLIENT_ID", "packer-2"}}, {{"CLIENT_ID", "packer-3"}}};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 6);
 }
 
 bool has_joined(const RunData& run, const std::vector<Join>& joins, const std::string& packer,
@@ -276,7 +262,7 @@ void diagnose_unpacked(const Model& model, const Parcel& parcel, Finding& findin
 std::optional<Finding> long_session(const Model& model) {
   const auto joins = joins_of(model);
   const auto join = std::ranges::max_element(joins, {}, &Join::session_timeout_ms);
-  if (model.run.lab_version < 6 || join == joins.end() ||
+  if (!checks_session_timeout(model.run) || join == joins.end() ||
       join->session_timeout_ms <= session_ms_max) {
     return std::nullopt;
   }
@@ -449,7 +435,7 @@ LabCode groups_lab() {
           .rules = lab_rules,
           .cue = cue,
           .idle_limit_s = 12,
-          .make_earlier_data = data_of,
+          .make_earlier_data = earlier_groups_data,
           .error_probe = &probe};
 }
 

@@ -31,9 +31,9 @@ using Kind = Difference::Kind;
 
 constexpr int64_t at_risk_max = 5;  // records that a crash may repeat or lose
 
-RunData data_of(uint64_t seed, int version) {
+RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "11", .seed = seed, .lab_version = std::max(version, 2)};
+  RunData data{.lab = "11", .seed = seed, .lab_version = 4};
   const uint64_t count = make.number(30, 44);
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["invoices"].push_back(
@@ -48,14 +48,13 @@ RunData data_of(uint64_t seed, int version) {
     data.faults.push_back(fmt::format("crash reading {0} writing {1} from record {2} of {1}",
                                       mode.source, mode.sink, make.number(3, 8)));
   }
-  if (version >= 3) {  // in each mode, the step that the other one must wait for
-    data.faults.push_back(fmt::format(
-        "reject writing sent-invoices from record {} of sent-invoices times {} after {} ms",
-        make.number(16, 24), version >= 4 ? rejected_tries : 4, hold_ms));
-    data.faults.push_back(
-        fmt::format("reject reading adverts from record {} of sent-adverts{}", make.number(9, 14),
-                    version >= 4 ? fmt::format(" times {}", rejected_tries) : ""));
-  }
+  // In each mode, the broker rejects the step that the other step must wait for.
+  data.faults.push_back(fmt::format(
+      "reject writing sent-invoices from record {} of sent-invoices times {} after {} ms",
+      make.number(16, 24), rejected_tries, hold_ms));
+  data.faults.push_back(
+      fmt::format("reject reading adverts from record {} of sent-adverts times {}",
+                  make.number(9, 14), rejected_tries));
   data.broker = with_session_timeout(1'000);
   const std::string text = std::to_string(count);
   data.acts = {
@@ -65,10 +64,6 @@ RunData data_of(uint64_t seed, int version) {
        {"COUNT", text}},
       {{"MODE", "at-most-once"}, {"SOURCE", "adverts"}, {"SINK", "sent-adverts"}, {"COUNT", text}}};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 4);
 }
 
 Finding positions_are_committed(const Model& model) {
@@ -359,7 +354,7 @@ LabCode delivery_lab() {
           .make_data = make_data,
           .rules = lab_rules,
           .idle_limit_s = 35,
-          .make_earlier_data = data_of};
+          .make_earlier_data = earlier_delivery_data};
 }
 
 }  // namespace kraftlab

@@ -55,9 +55,9 @@ bool is_abandoned(const Model& model, const Transaction& open) {
 
 }  // namespace
 
-RunData data_of(uint64_t seed, int version) {
+RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "12", .seed = seed, .lab_version = std::max(version, 3)};
+  RunData data{.lab = "12", .seed = seed, .lab_version = 6};
   for (const char* list : {"orders", ".later"}) {
     for (uint64_t i = make.number(10, 14); i > 0; --i) {
       const std::string id = make.word(8);
@@ -76,25 +76,17 @@ RunData data_of(uint64_t seed, int version) {
       fmt::format("crash WORKER=mail reading invoices writing mails from record {} of mails",
                   make.number(2, 6)));
   data.broker = with_session_timeout(2'000);
-  if (version >= 4) {
-    data.faults.push_back(fmt::format(
-        "reject WORKER=invoice reading orders writing invoices from record {} of orders{}",
-        data.list("orders").size() + 1, version >= 6 ? rejection_options(0) : ""));
-    data.broker["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "500";
-  }
-  if (version >= 5) {
-    data.lists[aborted_list_prefix] = {fmt::format("order {} of 999 EUR", make.word(8))};
-  }
+  data.faults.push_back(fmt::format(
+      "reject WORKER=invoice reading orders writing invoices from record {} of orders{}",
+      data.list("orders").size() + 1, rejection_options(0)));
+  data.broker["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "500";
+  data.lists[aborted_list_prefix] = {fmt::format("order {} of 999 EUR", make.word(8))};
   data.together = true;
   auto act = [](const Stage& stage) {
     return Environment{{"WORKER", stage.worker}, {"SOURCE", stage.source}, {"SINK", stage.sink}};
   };
   data.acts = {act(stages[0]), act(stages[0]), act(stages[1])};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 6);
 }
 
 const ProducerInit* successor_with_new_id(const Model& model, const Transaction& transaction) {

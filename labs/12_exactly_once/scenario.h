@@ -27,7 +27,6 @@ struct Stage {
 inline constexpr Stage stages[] = {{"invoice", "orders", "invoices", "invoice: "},
                                    {"mail", "invoices", "mails", "mail: invoice: "}};
 
-RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
 
@@ -39,5 +38,8 @@ bool has_new_ids(const Model& model);
 
 // For the orders that the grader has written so far.
 ExpectedTopic expected_output(const Model& model, const Stage& stage);
+
+// For the runs of the lab's earlier versions (earlier_versions.cc).
+RunData earlier_data(uint64_t seed, int version);
 
 }  // namespace kraftlab::exactly_once

@@ -33,9 +33,9 @@ constexpr const char* min_isr_name = "min.insync.replicas";
 constexpr int64_t outage_us_min = timer_pause_us;
 constexpr const char* question_name = "writes_with_one_broker";
 
-RunData data_of(uint64_t seed, int version) {
+RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "13", .seed = seed, .lab_version = std::max(version, 1)};
+  RunData data{.lab = "13", .seed = seed, .lab_version = 3};
   for (const char* part : {"morning", "afternoon"}) {
     const uint64_t count = make.number(12, 20);
     for (uint64_t i = 0; i < count; ++i) {
@@ -50,10 +50,6 @@ RunData data_of(uint64_t seed, int version) {
       {"replica.fetch.backoff.ms", "100"},     {"broker.session.timeout.ms", "2000"},
       {"broker.heartbeat.interval.ms", "300"}, {"offsets.topic.replication.factor", "1"}};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
 }
 
 SteppedTopic payments(const Model& model) {
@@ -307,16 +303,16 @@ Finding all_arrive_at_last(const Model& model) {
     if (find_deed<action::RestartNode>(model) == nullptr) {
       return not_reached(expected);
     }
-    return model.run.lab_version < 2
-               ? finding
-               : overtaken_payment(model, topic_name, "afternoon").value_or(finding);
+    return checks_overtaking(model.run)
+               ? overtaken_payment(model, topic_name, "afternoon").value_or(finding)
+               : finding;
   }
   finding.fault = death_line(model);
   return model.end && !finding.final && waits_for_cluster(model) ? not_reached(expected) : finding;
 }
 
 Finding prediction_is_made(const Model& model) {
-  const bool must_be_correct = model.run.lab_version < 3;  // later versions explain a wrong answer
+  const bool must_be_correct = fails_wrong_prediction(model.run);
   const Message expected = must_be_correct ? msg("the right answer to {}", question_name)
                                            : msg("yes or no as the answer to {}", question_name);
   const auto refused = sent_to_survivor(model);
@@ -392,7 +388,7 @@ LabCode two_brokers_lab() {
           .rules = lab_rules,
           .cue = cue,
           .idle_limit_s = 20,
-          .make_earlier_data = data_of};
+          .make_earlier_data = earlier_two_brokers_data};
 }
 
 }  // namespace kraftlab

@@ -331,7 +331,7 @@ LabCode postgres_lab() {
           .make_files = nullptr,
           .cue = postgres::cue,
           .idle_limit_s = 12,
-          .make_earlier_data = postgres::data_of,
+          .make_earlier_data = postgres::earlier_data,
           .step_checks = postgres_step_checks(),
           .fixtures = {database_fixture},
           .planned_errors = planned_errors};

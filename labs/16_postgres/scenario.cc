@@ -184,6 +184,10 @@ const std::string& last_order(const RunData& run) {
   return order_after_late(run, 2);
 }
 
+std::string prepare_late_order(const RunData& run) {
+  return begin_order(late_order(run)) + " prepare transaction 'late';";
+}
+
 std::vector<const Record*> events_of(const Model& model, const std::string& order) {
   const std::string id = id_of(order);
   std::vector<const Record*> events;
@@ -201,9 +205,9 @@ bool has_had_deadlock(const Model& model, const std::string& order) {
   return !rows.empty() && rows[0].at(0) == id_of(order);
 }
 
-RunData data_of(uint64_t seed, int version) {
+RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "16", .seed = seed, .lab_version = std::max(version, 4)};
+  RunData data{.lab = "16", .seed = seed, .lab_version = 8};
   const auto add = [&](const char* list, uint64_t count, uint64_t lowest = 1,
                        uint64_t highest = amount_max) {
     for (; count > 0; --count) {
@@ -215,42 +219,30 @@ RunData data_of(uint64_t seed, int version) {
   add("orders", 1, 1000, 5000);
   add("orders", make.number(5, 8));
   add("branch", make.number(3, 4));
-  add(".others", (version >= 6 ? 5 : 3) + late_from_end);
-  const std::string after_rejection =
-      version >= 6 ? fmt::format(" and exists (select from public.orders where id = '{}')",
-                                 id_of(data.list(".others").at(1)))
-                   : "";
+  add(".others", 5 + late_from_end);
+  const std::string after_rejection = fmt::format(
+      " and exists (select from public.orders where id = '{}')", id_of(data.list(".others").at(1)));
   data.lists[".repeated"] = {data.list("branch").front()};
-  data.database.schema = {tables, second_invoices,
+  data.database.schema = {tables,
+                          second_invoices,
                           fmt::format(crashes_due, accepted_orders(data).size(), after_rejection),
                           slow_commit,
-                          begin_order(late_order(data)) + " prepare transaction 'late';"};
+                          "select nextval('outbox_id_seq');",
+                          fmt::format(database_error, id_of(last_order(data))),
+                          prepare_late_order(data)};
   data.database.consumers = {sink_program};
   data.topics = {{.name = events_topic, .fill = "branch", .secret = true}};
   data.faults = {fmt::format("crash ROLE=relay writing events from record {} of events",
                              data.list("branch").size() + 1),
-                 "crash ROLE=sink reading events"};
-  if (version >= 5) {
-    data.database.schema.insert(data.database.schema.end() - 1, "select nextval('outbox_id_seq');");
-    data.faults.push_back(
-        fmt::format("reject ROLE=relay writing events from record {} of events{}",
-                    data.list("branch").size() + 1,
-                    version >= 8 ? rejection_options() : " times 4 after 6000 ms"));
-  }
-  if (version >= 7) {
-    data.database.schema.insert(data.database.schema.end() - 1,
-                                fmt::format(database_error, id_of(last_order(data))));
-  }
+                 "crash ROLE=sink reading events",
+                 fmt::format("reject ROLE=relay writing events from record {} of events{}",
+                             data.list("branch").size() + 1, rejection_options())};
   data.broker = with_session_timeout(2'000);
   data.together = true;
   for (const char* role : {"shop", "relay", "sink"}) {
     data.acts.push_back({{"ROLE", role}, {"PGUSER", role}});
   }
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 8);
 }
 
 std::vector<Action> cue(const Model& model) {

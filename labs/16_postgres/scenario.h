@@ -38,14 +38,19 @@ const std::string& late_order(const RunData& run);
 const std::string& second_late_order(const RunData& run);  // committed just after it
 const std::string& last_order(const RunData& run);
 
+// The SQL that inserts the late order, and leaves its transaction uncommitted.
+std::string prepare_late_order(const RunData& run);
+
 // The committed records of that order's event, whoever sent them.
 std::vector<const Record*> events_of(const Model& model, const std::string& order);
 
 // Whether the database has refused that order's invoice with the planned error.
 bool has_had_deadlock(const Model& model, const std::string& order);
 
-RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
+
+// For the runs of the lab's earlier versions (earlier_versions.cc).
+RunData earlier_data(uint64_t seed, int version);
 
 }  // namespace kraftlab::postgres

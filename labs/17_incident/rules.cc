@@ -375,7 +375,7 @@ LabCode incident_lab() {
           .make_files = nullptr,
           .cue = nullptr,
           .idle_limit_s = 12,
-          .make_earlier_data = incident::data_of,
+          .make_earlier_data = incident::earlier_data,
           .error_probe = &probe};
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "labs/grader/model/run_data.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab::incident {
 
@@ -29,10 +30,21 @@ struct Use {
   std::string bill() const { return bill_of(total); }
 };
 
-RunData data_of(uint64_t seed, int version);
+struct Usage {
+  std::vector<std::string> lines;  // "kafumib:used 7 MB"
+  std::string busiest_customer;    // the customer with the most lines
+};
+Usage draw_usage(WordMaker& make);
+
+// Returns an unused name whose records go to that partition.
+std::string new_customer(WordMaker& make, int32_t partition);
+
 RunData make_data(uint64_t seed);
 
 // The records of the topic, as the grader wrote them.
 std::vector<Use> uses_of(const RunData& run);
+
+// For the runs of the lab's earlier versions (earlier_versions.cc).
+RunData earlier_data(uint64_t seed, int version);
 
 }  // namespace kraftlab::incident

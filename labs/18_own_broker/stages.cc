@@ -469,14 +469,9 @@ class Stages {
 }  // namespace
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 2);
-}
-
-RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "18", .seed = seed, .lab_version = std::max(version, 1)};
-  std::vector<uint64_t> partition_counts = {make.number(2, 4), 1, make.number(1, 2)};
-  partition_counts.resize(version >= 2 ? 4 : 3, 1);
+  RunData data{.lab = "18", .seed = seed, .lab_version = 2};
+  const std::vector<uint64_t> partition_counts = {make.number(2, 4), 1, make.number(1, 2), 1};
   std::string topics;
   for (const uint64_t partitions : partition_counts) {
     data.topics.push_back({.name = make.word(6), .partitions = static_cast<int>(partitions)});

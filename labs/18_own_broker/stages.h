@@ -7,11 +7,13 @@
 
 namespace kraftlab::own_broker {
 
-RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 
 // Runs the stages in order, until the referee objects.
 Result<RunEnd> run_stages(const RunPlan& plan, const RunData& data,
                           const std::filesystem::path& folder);
+
+// For the runs of the lab's earlier versions (earlier_versions.cc).
+RunData earlier_data(uint64_t seed, int version);
 
 }  // namespace kraftlab::own_broker

@@ -77,7 +77,7 @@ void follow_orders(const Model& model, std::vector<QueuedOrder>& orders) {
 
 // A crash can take the first delivery of any card order among the first ones. The later orders come
 // when those crashes are over.
-std::map<std::string, std::vector<std::string>> make_queued_orders(uint64_t seed, int version) {
+std::map<std::string, std::vector<std::string>> make_queued_orders(uint64_t seed) {
   WordMaker make(seed);
   const std::set<uint64_t> by_card = {make.number(8, 12), make.number(13, 19), order_count - 1,
                                       order_count + 1, order_count + later_count - 1};
@@ -86,7 +86,7 @@ std::map<std::string, std::vector<std::string>> make_queued_orders(uint64_t seed
   for (uint64_t i = 0; i < order_count + later_count; ++i) {
     const std::string name = make.word(6);
     // The write of the first meets the crashes, and that of the second a rejection.
-    const bool is_poison = i == poison || (version >= 4 && i == order_count);
+    const bool is_poison = i == poison || i == order_count;
     const std::string price = is_poison ? "?" : std::to_string(make.number(11, 99));
     lists[i < order_count ? "orders" : ".later"].push_back(
         fmt::format("{}: {} x {} EUR {}", name, make.number(2, 9), price,

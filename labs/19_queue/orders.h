@@ -13,7 +13,7 @@ namespace kraftlab {
 
 // "kafumi: 3 x 12 EUR cash", "bodela: 2 x 40 EUR card", and one "rimosa: 4 x ? EUR cash".
 // The lists are "orders" and ".later".
-std::map<std::string, std::vector<std::string>> make_queued_orders(uint64_t seed, int version);
+std::map<std::string, std::vector<std::string>> make_queued_orders(uint64_t seed);
 
 // A worker's acknowledgement of one delivery. It may be late, or lost in a crash.
 struct WorkerReply : AcknowledgedRange {

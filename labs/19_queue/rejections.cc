@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "labs/19_queue/rules.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 
@@ -10,14 +11,13 @@ namespace kraftlab {
 
 std::optional<Finding> settled_after_rejection(const Model& model, const QueuedOrder& order,
                                                const WorkerReply& reply, const Message& expected) {
-  constexpr int first_version = 5;
   const auto last =
       std::find_if(model.records.rbegin(), model.records.rend(), [&](const Record& write) {
         return write.incarnation == reply.incarnation && write.frame < reply.frame &&
                write.value == order.result;
       });
   const bool accepts = reply.type == AcknowledgeType::Accept;
-  if (model.run.lab_version < first_version || reply.incarnation < 0 ||
+  if (!checks_reaction_to_rejection(model.run) || reply.incarnation < 0 ||
       (!accepts && reply.type != AcknowledgeType::Reject) || last == model.records.rend() ||
       !last->is_rejected || last->acks == 0) {
     return std::nullopt;

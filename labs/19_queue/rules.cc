@@ -37,24 +37,18 @@ constexpr Term max_records{.usual = "max.poll.records",
                            .franz_go = "kgo.ShareMaxRecords",
                            .java = "max.poll.records (with share.acquire.mode=record_limit)"};
 
-RunData data_of(uint64_t seed, int version) {
-  RunData data{.lab = "19", .seed = seed, .lab_version = std::max(version, 2)};
-  data.lists = make_queued_orders(seed, version);
+RunData make_data(uint64_t seed) {
+  RunData data{.lab = "19", .seed = seed, .lab_version = 5};
+  data.lists = make_queued_orders(seed);
   data.share_groups = {group_name};
   data.topics = {{.name = "orders", .fill = "orders", .secret = true, .unbatched = true},
                  {.name = "done"},
                  {.name = "rejected"}};
   data.faults = {"delay Produce of done at record 2 after 3000 ms",
-                 "crash reading orders writing done,rejected from record 7 of done"};
-  if (version >= 3) {
-    data.faults.push_back("reject writing done from record 7 of done" +
-                          (version >= 5 ? rejection_options() : " times 2"));
-  }
-  if (version >= 4) {
-    data.faults.push_back(fmt::format("reject writing rejected from record {} of orders{}",
-                                      data.list("orders").size() + 1,
-                                      version >= 5 ? rejection_options() : ""));
-  }
+                 "crash reading orders writing done,rejected from record 7 of done",
+                 "reject writing done from record 7 of done" + rejection_options(),
+                 fmt::format("reject writing rejected from record {} of orders{}",
+                             data.list("orders").size() + 1, rejection_options())};
   data.together = true;
   for (const char* worker : {"worker-1", "worker-2", "worker-3"}) {
     data.acts.push_back({{"GROUP", group_name}, {"CLIENT_ID", worker}});
@@ -70,10 +64,6 @@ RunData data_of(uint64_t seed, int version) {
                  {"share.coordinator.state.topic.replication.factor", "1"},
                  {"share.coordinator.state.topic.min.isr", "1"}};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 5);
 }
 
 std::vector<Action> cue(const Model& model) {
@@ -396,7 +386,7 @@ LabCode queue_lab() {
           .make_files = nullptr,
           .cue = cue,
           .idle_limit_s = 10,
-          .make_earlier_data = data_of};
+          .make_earlier_data = earlier_queue_data};
 }
 
 }  // namespace kraftlab

@@ -179,7 +179,7 @@ LabCode security_lab() {
           .rules = security::lab_rules,
           .cue = security::cue,
           .idle_limit_s = 15,
-          .make_earlier_data = security::data_of,
+          .make_earlier_data = security::earlier_data,
           .error_probe = &probe,
           .step_checks = security_step_checks(),
           .fixtures = {security_fixture}};

@@ -31,9 +31,9 @@ bool are_first_orders_billed(const Model& model) {
 
 }  // namespace
 
-RunData data_of(uint64_t seed, int version) {
+RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "20", .seed = seed, .lab_version = std::max(version, 1)};
+  RunData data{.lab = "20", .seed = seed, .lab_version = 4};
   for (const char* list : {orders_topic, later_orders}) {
     for (uint64_t left = make.number(8, 12); left > 0; --left) {
       const uint64_t count = make.number(1, 40);
@@ -57,15 +57,11 @@ RunData data_of(uint64_t seed, int version) {
   // Among the later orders, even though the intruder's record and a few retries count, too.
   data.faults = {fmt::format("refuse Produce of {} at record {}", orders_topic,
                              data.list(orders_topic).size() + make.number(6, 8))};
-  for (int input = 1; input < std::min(version, 3); ++input) {  // version 2 has only the first
+  for (int input = 0; input < 2; ++input) {
     const std::string last = "1 of " + make.word(8);
     add_probe_input(data, last, invoice_for(last));
   }
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 4);
 }
 
 std::vector<Action> cue(const Model& model) {

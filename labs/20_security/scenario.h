@@ -41,7 +41,6 @@ inline constexpr std::array impostors = {
     Impostor{{4, shop.user}, true}, Impostor{{5, billing.user}, true},
     Impostor{{6, shop.user}, false}, Impostor{{7, billing.user}, false}};
 
-RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
 
@@ -54,5 +53,8 @@ bool has_refused(const Model& model, const Impostor& impostor);
 // Those that orders.txt has had so far.
 std::vector<std::string> orders_so_far(const Model& model);
 std::string invoice_for(const std::string& order);
+
+// For the runs of the lab's earlier versions (earlier_versions.cc).
+RunData earlier_data(uint64_t seed, int version);
 
 }  // namespace kraftlab::security

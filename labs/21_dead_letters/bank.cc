@@ -13,8 +13,6 @@
 namespace kraftlab {
 namespace {
 
-enum class Course : uint8_t { Paid, BusyOnce, BusyTwice, AlwaysBusy, Declined, BusyThenDeclined };
-
 // An outage ends before the shortest pauses do, so a worker that waits gets the order paid in time.
 constexpr int64_t outage_ms = retry_pause_ms * 9 / 10;
 constexpr int64_t slow_answer_us = timer_pause_us;
@@ -29,7 +27,8 @@ std::string refusal_of(Course course, WordMaker& make) {
 
 }  // namespace
 
-std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed, int version) {
+std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed,
+                                                                 Course first_later) {
   using enum Course;
   WordMaker make(seed);
   std::map<std::string, std::vector<std::string>> lists;
@@ -47,10 +46,8 @@ std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed, 
           is_paid ? fmt::format("paid: {}, receipt {}", name, make.number(100'000, 999'999)) : "");
       lists[".refusals"].push_back(refusal_of(course, make));
       lists[".busy-ms"].push_back(std::to_string(outages * outage_ms));
-      if (version >= 3) {
-        lists[".later-refusals"].push_back(course == BusyThenDeclined ? refusal_of(Declined, make)
-                                                                      : "");
-      }
+      lists[".later-refusals"].push_back(course == BusyThenDeclined ? refusal_of(Declined, make)
+                                                                    : "");
     }
   };
   add_customer("orders", Paid);  // the crashes around a commit come at these two
@@ -61,11 +58,9 @@ std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed, 
   for (const Course course : courses) {
     add_customer("orders", course);
   }
-  add_customer(".later", version >= 3 ? BusyThenDeclined : BusyOnce);
+  add_customer(".later", first_later);
   add_customer(".later", AlwaysBusy);  // last, so that no other retry can stand in for its pauses
-  if (version >= 2) {
-    add_customer(".last", AlwaysBusy);
-  }
+  add_customer(".last", AlwaysBusy);
   return lists;
 }
 

@@ -18,6 +18,9 @@ inline constexpr int64_t retry_pause_ms = 1000;
 inline constexpr int64_t shortest_pause_us = retry_pause_ms * 950;
 inline constexpr int attempts_max = 3;
 
+// How the bank responds to the attempts to charge one order.
+enum class Course : uint8_t { Paid, BusyOnce, BusyTwice, AlwaysBusy, Declined, BusyThenDeclined };
+
 // An order, and what the bank says to it.
 struct OrderPlan {
   int64_t offset = 0;  // in `orders`
@@ -32,11 +35,10 @@ struct OrderPlan {
 };
 
 // `orders` is in the topic at the start. `.later` follows when the workers have finished those, and so
-// after their crashes: the rules can count the attempts of these orders exactly. One is busy, and
-// then declined. `.last` comes
-// during a pause: an order that stays busy, and one for which the bank takes longer than
-// auto.commit.interval.ms.
-std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed, int version);
+// after their crashes: the rules can count the attempts of these orders exactly. The first has the course
+// `first_later`. `.last` comes during a pause: an order that stays busy, and one for which the bank
+// takes longer than auto.commit.interval.ms.
+std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed, Course first_later);
 std::vector<OrderPlan> order_plans(const RunData& run);  // of all three lists
 
 // The deeds that answer each charge so far.

@@ -29,23 +29,18 @@ namespace {
 constexpr const char* orders_group = "checkout";
 constexpr const char* retry_group = "checkout-retry";
 
-RunData data_of(uint64_t seed, int version) {
-  RunData data{.lab = "21", .seed = seed, .lab_version = std::max(version, 1)};
-  data.lists = make_order_lists(seed, version);
+RunData make_data(uint64_t seed) {
+  RunData data{.lab = "21", .seed = seed, .lab_version = 4};
+  data.lists = make_order_lists(seed, Course::BusyThenDeclined);
   data.topics = {{.name = "orders", .fill = "orders", .keyed = true, .secret = true},
                  {.name = "retry"},
                  {.name = "paid"},
                  {.name = "dead-letters"},
                  {.name = "charges"},
                  {.name = "answers", .keyed = true}};
-  data.faults = {"crash reading orders,retry writing paid,retry,dead-letters"};
-  if (version >= 4) {
-    data.faults.push_back("reject writing paid" + rejection_options());
-    data.faults.push_back("reject writing retry,dead-letters" + rejection_options(1200));
-  } else if (version >= 2) {
-    data.faults.emplace_back("reject writing paid times 4 after 6000 ms");
-    data.faults.emplace_back("reject writing retry,dead-letters times 4 after 1200 ms");
-  }
+  data.faults = {"crash reading orders,retry writing paid,retry,dead-letters",
+                 "reject writing paid" + rejection_options(),
+                 "reject writing retry,dead-letters" + rejection_options(1200)};
   data.together = true;
   data.acts = {{{"SOURCE", "orders"}, {"GROUP", orders_group}, {"CLIENT_ID", "worker"}},
                {{"SOURCE", "retry"}, {"GROUP", retry_group}, {"CLIENT_ID", "retry-worker"}}};
@@ -56,10 +51,6 @@ RunData data_of(uint64_t seed, int version) {
   data.broker = with_session_timeout(2'000);
   data.broker["offsets.topic.num.partitions"] = "1";
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 4);
 }
 
 // A worker has the order's second copy. One that makes none, or fetches it late, gets some time.
@@ -448,7 +439,7 @@ LabCode dead_letters_lab() {
           .rules = lab_rules,
           .cue = cue,
           .idle_limit_s = 15,
-          .make_earlier_data = data_of,
+          .make_earlier_data = earlier_dead_letters_data,
           .step_checks = dead_letters_step_checks()};
 }
 

@@ -14,7 +14,6 @@ inline constexpr int32_t old_versions = 2;
 
 // Lists: `orders` for the shop, as ID CUSTOMER AMOUNT CURRENCY. `.early` and `.late` are the old
 // producer's records, `.unreadable` those of them that are not Avro, and `.invoices` all that are due.
-RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 
 // The values of `orders` that are not Avro. The last of them comes alone.
@@ -33,5 +32,8 @@ struct RegistryHistory {
   std::optional<Record> deletion;         // of an old version
   std::optional<Record> other_subject;
 };
+
+// For the runs of the lab's earlier versions (earlier_versions.cc).
+RunData earlier_data(uint64_t seed, int version);
 
 }  // namespace kraftlab::order_versions

@@ -379,7 +379,7 @@ LabCode schemas_lab() {
           .rules = order_versions::lab_rules,
           .cue = order_versions::cue,
           .idle_limit_s = 10,
-          .make_earlier_data = order_versions::data_of,
+          .make_earlier_data = order_versions::earlier_data,
           .error_probe = &probe,
           .step_checks = schemas_step_checks(),
           .fixtures = {order_versions::registry_outage},

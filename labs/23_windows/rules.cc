@@ -269,7 +269,8 @@ Finding sums_survive(const Model& model) {
                       .records = {as_found(lost->total.record), as_found(lost->sale)}},
                      true);
   }
-  if (const auto early = model.run.lab_version >= 2 ? early_restore(model) : std::nullopt) {
+  if (const auto early =
+          windows::checks_early_restore(model.run) ? early_restore(model) : std::nullopt) {
     return *early;
   }
   const auto kept = find_entry(model, [&](const Entry& one) {
@@ -422,5 +423,5 @@ kraftlab::LabCode kraftlab::windows_lab() {
           .rules = windows::lab_rules,
           .cue = windows::cue,
           .idle_limit_s = 12,
-          .make_earlier_data = windows::data_of};
+          .make_earlier_data = windows::earlier_data};
 }

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "labs/23_windows/sales_maker.h"
 #include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
@@ -18,7 +19,6 @@
 namespace kraftlab::windows {
 namespace {
 
-constexpr int64_t minute_ms = 60'000;
 constexpr int closing_rounds = 4;  // some programs emit a result only when a later record comes
 constexpr int64_t round_us = 700'000;
 constexpr const char* restart_list = ".restart";
@@ -32,63 +32,6 @@ constexpr auto waves = std::to_array<std::pair<const char*, const char*>>({
     {".overlap", nullptr},
     {".probe", "two windows are open"},
 });
-
-// Writes the lines "TIMESTAMP SHOP:AMOUNT". Its times are seconds since the story's first minute.
-class SalesMaker {
- public:
-  explicit SalesMaker(uint64_t seed) : make_(seed) {
-    constexpr int64_t year_2026_ms = 1'767'225'600'000;
-    start_ms_ = year_2026_ms + (static_cast<int64_t>(make_.number(0, 50'000)) * 10 * minute_ms);
-    for (uint64_t i = make_.number(2, 3); i > 0; --i) {
-      shops_.push_back(make_.word(6));
-    }
-  }
-
-  void of_one_shop(uint64_t from, uint64_t to) {
-    chosen_ = make_.number(0, shops_.size() - 1);
-    of_the_same_shop(from, to);
-  }
-  void of_the_same_shop(uint64_t from, uint64_t to) {
-    add(shops_[chosen_], make_.number(from * 1000, to * 1000));
-  }
-  void of_each_shop(uint64_t from, uint64_t to) {
-    std::multimap<uint64_t, std::string> by_time;
-    for (const std::string& shop : shops_) {
-      by_time.emplace(make_.number(from * 1000, to * 1000), shop);
-    }
-    for (const auto& [ms, shop] : by_time) {
-      add(shop, ms);
-    }
-  }
-  std::vector<std::string> take() { return std::exchange(lines_, {}); }
-
- private:
-  // A shop's first amount is in no other first minute, and in none of its later windows. So a sum
-  // that mixes shops or windows is never mistaken for a sum of one.
-  void add(const std::string& shop, uint64_t ms) {
-    const std::vector<int> firsts = {10'000, 100'000, 1'000'000};
-    const int own =
-        firsts.at(static_cast<size_t>(std::ranges::find(shops_, shop) - shops_.begin()));
-    const auto [window, is_new] = amounts_.try_emplace({shop, ms / minute_ms});
-    std::vector<int>& unused = window->second;
-    if (is_new) {
-      unused = {1, 10, 100, 1'000};
-    }
-    if (is_new && ms >= minute_ms) {
-      std::ranges::remove_copy(firsts, std::back_inserter(unused), own);
-    }
-    const int amount = is_new && ms < minute_ms ? own : unused[make_.number(0, unused.size() - 1)];
-    lines_.push_back(fmt::format("{} {}:{}", start_ms_ + static_cast<int64_t>(ms), shop, amount));
-    std::erase(unused, amount);
-  }
-
-  WordMaker make_;
-  int64_t start_ms_ = 0;
-  std::vector<std::string> shops_;
-  size_t chosen_ = 0;
-  std::map<std::pair<std::string, uint64_t>, std::vector<int>> amounts_;
-  std::vector<std::string> lines_;
-};
 
 std::string closing_list(int round) {
   return fmt::format(".closing-{}", round);
@@ -122,9 +65,9 @@ std::vector<int> digits_of(const Total& total) {
 }  // namespace
 
 // The first minute closes at second 90, the second at 150, and the third at 210.
-RunData data_of(uint64_t seed, int version) {
+RunData make_data(uint64_t seed) {
   SalesMaker sales(seed);
-  RunData data{.lab = "23", .seed = seed, .lab_version = std::max(version, 1)};
+  RunData data{.lab = "23", .seed = seed, .lab_version = 5};
   sales.of_each_shop(2, 25);
   sales.of_each_shop(26, 55);
   sales.of_each_shop(62, 75);
@@ -132,34 +75,23 @@ RunData data_of(uint64_t seed, int version) {
   sales.of_one_shop(5, 40);    // more than the grace behind, but its window is open
   sales.of_each_shop(90, 90);  // of each, because Quix Streams has a stream time for each key
   sales.of_one_shop(50, 58);   // late
-  if (version >= 3) {
-    sales.of_the_same_shop(65, 80);
-    sales.of_the_same_shop(41, 49);  // late, unless one of those two has moved the stream time back
-    sales.of_one_shop(120, 121);
-  } else {
-    sales.of_one_shop(100, 110);
-  }
+  sales.of_the_same_shop(65, 80);
+  sales.of_the_same_shop(41, 49);  // late, unless one of those two has moved the stream time back
+  sales.of_one_shop(120, 121);
   data.lists["sales"] = sales.take();
-  if (version >= 4) {
-    sales.of_each_shop(122, 128);
-    data.lists[restart_list] = sales.take();
-    sales.of_each_shop(112, 118);
-    data.lists[slow_restore_list] = sales.take();
-    sales.of_each_shop(129, 135);
-  } else {
-    sales.of_each_shop(112, 118);
-    sales.of_each_shop(122, 135);
-  }
+  sales.of_each_shop(122, 128);
+  data.lists[restart_list] = sales.take();
+  sales.of_each_shop(112, 118);
+  data.lists[slow_restore_list] = sales.take();
+  sales.of_each_shop(129, 135);
   sales.of_one_shop(70, 119);
   sales.of_each_shop(140, 175);
   data.lists[".more"] = sales.take();
-  if (version >= 2) {
-    sales.of_each_shop(182, 190);
-    data.lists[".overlap"] = sales.take();
-    sales.of_each_shop(176, 179);
-    sales.of_each_shop(191, 195);
-    data.lists[".probe"] = sales.take();
-  }
+  sales.of_each_shop(182, 190);
+  data.lists[".overlap"] = sales.take();
+  sales.of_each_shop(176, 179);
+  sales.of_each_shop(191, 195);
+  data.lists[".probe"] = sales.take();
   for (int round = 1; round <= closing_rounds; ++round) {
     const uint64_t second = 240 + (static_cast<uint64_t>(round) * 10);
     sales.of_each_shop(second, second + 5);
@@ -168,12 +100,9 @@ RunData data_of(uint64_t seed, int version) {
   data.topics = {{.name = "sales", .fill = "sales", .keyed = true, .secret = true, .timed = true},
                  {.name = "totals"}};
   data.faults = {fmt::format("crash reading sales writing totals from record {} of sales",
-                             sales_before(data, ".more") + 1)};
-  if (version >= 2) {
-    data.faults.push_back(fmt::format("reject writing totals from record {} of sales{}",
-                                      sales_before(data, ".overlap") + 1,
-                                      version >= 5 ? rejection_options(0) : ""));
-  }
+                             sales_before(data, ".more") + 1),
+                 fmt::format("reject writing totals from record {} of sales{}",
+                             sales_before(data, ".overlap") + 1, rejection_options(0))};
   data.broker = with_session_timeout(2'000);
   data.broker["group.streams.min.session.timeout.ms"] = "2000";
   data.broker["group.streams.session.timeout.ms"] = "2000";
@@ -187,10 +116,6 @@ RunData data_of(uint64_t seed, int version) {
   data.acts = {{{"WINDOW_MS", "60000"}, {"GRACE_MS", "30000"}}};
   data.services = {1};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 5);
 }
 
 std::vector<Action> cue(const Model& model) {

@@ -17,7 +17,6 @@
 
 namespace kraftlab::windows {
 
-RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
 
@@ -47,5 +46,9 @@ int64_t first_offset_after_slow_restore(const RunData& run);
 
 // The run has sent the sales that close the windows.
 bool has_closing_sales(const Model& model);
+
+// For the runs of the lab's earlier versions (earlier_versions.cc).
+RunData earlier_data(uint64_t seed, int version);
+bool checks_early_restore(const RunData& run);
 
 }  // namespace kraftlab::windows

@@ -91,5 +91,5 @@ kraftlab::LabCode kraftlab::shop_lab() {
           .rules = shop::lab_rules,
           .cue = shop::cue,
           .idle_limit_s = 20,
-          .make_earlier_data = shop::data_of};
+          .make_earlier_data = shop::earlier_data};
 }

@@ -7,6 +7,7 @@
 #include <climits>
 #include <utility>
 
+#include "labs/26_shop/wave_writer.h"
 #include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
@@ -22,114 +23,6 @@ constexpr size_t first_wave_of_errors = 5;
 constexpr size_t first_probe = 7;
 constexpr size_t wave_of_the_cut = 9;
 constexpr int64_t cut_us_max = 1'500'000;
-
-std::string list_of(const char* topic, size_t wave) {
-  return wave == 0 ? topic : fmt::format(".{}-{}", topic, wave);
-}
-
-std::string aborted_payments() {
-  return fmt::format("{}-payments", aborted_list_prefix);
-}
-
-// Writes the lists of one wave after the other.
-class Customers {
- public:
-  Customers(WordMaker& make, RunData& data) : make_(make), data_(data) {}
-
-  std::string new_id() { return make_.word(8); }
-  std::string place(const std::string& item, uint64_t quantity, std::string id = "") {
-    id = id.empty() ? new_id() : id;
-    ordered_[item] += quantity;
-    add("orders", fmt::format("{}:{} {} for {}", id, quantity, item, make_.word(6)));
-    return id;
-  }
-  std::string pay(const std::string& id, const char* result = "paid") {
-    add("payments", fmt::format("{}:{}", id, result));
-    return id;
-  }
-  std::string buy(const std::string& item, uint64_t quantity) { return pay(place(item, quantity)); }
-  void buy_some(const std::string& item) {
-    for (uint64_t i = make_.number(1, 3); i > 0; --i) {
-      buy(item, make_.number(1, 5));
-    }
-  }
-  uint64_t ordered(const std::string& item) { return ordered_[item]; }
-  void next_wave() { ++wave_; }
-
- private:
-  void add(const char* topic, std::string line) {
-    data_.lists[list_of(topic, wave_)].push_back(std::move(line));
-  }
-
-  WordMaker& make_;
-  RunData& data_;
-  std::map<std::string, uint64_t> ordered_;
-  size_t wave_ = 0;
-};
-
-void add_waves(WordMaker& make, RunData& data) {
-  std::array<std::string, 6> items = {"lamp", "chair", "kettle", "clock", "mirror", "basket"};
-  std::ranges::rotate(items, items.begin() + static_cast<int>(make.number(0, items.size() - 1)));
-  const std::string& plenty = items[0];
-  const std::string& scarce = items[1];
-  const std::string& remembered = items[2];
-  const uint64_t few = make.number(6, 9);
-  const uint64_t some = make.number(6, 9);
-  data.lists["stock"] = {
-      fmt::format("{}:{}", scarce, few - 2), fmt::format("{}:{}", remembered, some),
-      fmt::format("{}:{}", plenty, make.number(500, 900)), fmt::format("{}:2", scarce)};
-  Customers customers(make, data);
-  const std::string early = customers.pay(customers.new_id());
-  const std::string forgetful = customers.place(plenty, 2);
-  const std::string declined = customers.pay(customers.place(plenty, 1), "declined");
-  const std::string first = customers.pay(customers.buy(plenty, 3));
-  customers.buy_some(plenty);
-  customers.next_wave();
-  const std::string unpaid = customers.pay(customers.place(plenty, 4), "declined");
-  if (data.lab_version >= 3) {
-    data.lists[aborted_payments()] = {unpaid + ":paid"};
-  }
-  customers.pay(declined);
-  customers.pay(first);  // it is shipped by now, in whichever order the shop read its topics
-  customers.place(plenty, 1, early);
-  customers.buy_some(plenty);
-  customers.next_wave();
-  customers.place(scarce, 3);  // it is never paid, so it holds nothing
-  customers.buy(scarce, few - 3);
-  const std::string refunded = customers.buy(scarce, 4);
-  customers.buy(scarce, 2);
-  customers.buy(scarce, 1);
-  customers.buy(remembered, some - 2);
-  const std::string very_early = customers.pay(customers.new_id());
-  customers.next_wave();
-  customers.pay(first);
-  customers.pay(forgetful);
-  customers.buy(remembered, 3);
-  customers.place(plenty, 2, very_early);
-  customers.buy_some(plenty);
-  customers.next_wave();
-  customers.pay(refunded);
-  customers.buy(remembered, 2);  // exactly what is left, if no crash has counted a shipment twice
-  const auto add_two_waves = [&](const std::string& item) {
-    for (const std::string& sold_out : {remembered, scarce}) {
-      customers.next_wave();
-      customers.buy_some(item);
-      customers.buy(sold_out, 1);
-      customers.buy_some(item);
-    }
-  };
-  const std::string& probed = data.lab_version >= 2 ? items[3] : plenty;
-  add_two_waves(probed);
-  if (data.lab_version >= 2) {
-    data.lists["stock"].push_back(fmt::format("{}:{}", probed, customers.ordered(probed) + few));
-    customers.next_wave();
-    customers.buy(probed, few);
-    customers.next_wave();
-    customers.buy_some(plenty);  // first, so that a stock that seems empty gives a wrong refund
-    customers.buy(probed, 1);
-  }
-  add_two_waves(plenty);
-}
 
 int doomed_node(const RunData& run) {
   return number_in(run.list(".doomed").at(0), 1, INT_MAX).value_or(1);
@@ -168,10 +61,7 @@ bool awaits_retry(const Model& model) {
 
 }  // namespace
 
-RunData data_of(uint64_t seed, int version) {
-  WordMaker make(seed);
-  RunData data{.lab = "26", .seed = seed, .lab_version = std::max(version, 1)};
-  add_waves(make, data);
+void place_topics(WordMaker& make, RunData& data) {
   std::array nodes = {1, 2, 3};
   std::ranges::rotate(nodes, nodes.begin() + static_cast<int>(make.number(0, 2)));
   data.lists[".doomed"] = {std::to_string(nodes[0])};
@@ -185,16 +75,23 @@ RunData data_of(uint64_t seed, int version) {
   for (const char* topic : {"shipments", "refunds", "__consumer_offsets", "__transaction_state"}) {
     data.topics.push_back({.name = topic, .replicas = fmt::format("{}", fmt::join(nodes, ":"))});
   }
+}
+
+RunData make_data(uint64_t seed) {
+  WordMaker make(seed);
+  RunData data{.lab = "26", .seed = seed, .lab_version = 4};
+  WaveWriter waves(make, data);
+  waves.add_first_waves();
+  waves.add_two_waves(waves.probed_item());
+  waves.add_probe_waves();
+  waves.add_two_waves(waves.plentiful_item());
+  place_topics(make, data);
   data.faults = {
       "crash reading orders,payments writing shipments,refunds,*",
       fmt::format("error POLICY_VIOLATION Produce of shipments at request 1 after {} ms", hold_ms),
-      "reject reading orders,payments writing shipments,refunds" +
-          (version >= 4 ? rejection_options(0) : "")};
-  if (version >= 2) {
-    data.faults.emplace_back("lose Produce of shipments at request 1");
-    data.faults.emplace_back("lose Produce of refunds at request 1");
-  }
-  data.nodes.assign(nodes.size(), "broker,controller");
+      "reject reading orders,payments writing shipments,refunds" + rejection_options(0),
+      "lose Produce of shipments at request 1", "lose Produce of refunds at request 1"};
+  data.nodes.assign(3, "broker,controller");
   data.broker = with_session_timeout(2'000);
   data.broker.insert({{"default.replication.factor", "3"},
                       {"min.insync.replicas", "2"},
@@ -205,10 +102,6 @@ RunData data_of(uint64_t seed, int version) {
                       {"broker.heartbeat.interval.ms", "300"}});
   data.services = {1};
   return data;
-}
-
-RunData make_data(uint64_t seed) {
-  return data_of(seed, 4);
 }
 
 std::vector<Action> cue(const Model& model) {
@@ -274,9 +167,10 @@ const Order* Books::first_unsettled() const {
 }
 
 Books books_of(const Model& model) {
-  Books books{.stage_of_wave = {1, 1, 2, 3, 3, 4, 4, 5, 5}};
-  if (model.run.lab_version >= 2) {
-    books.stage_of_wave.insert(books.stage_of_wave.begin() + first_probe, {4, 4});
+  Books books{.stage_of_wave = {1, 1, 2, 3, 3, 4, 4, 4, 4, 5, 5}};
+  if (!has_probe_waves(model.run)) {
+    const auto probes = books.stage_of_wave.begin() + first_probe;
+    books.stage_of_wave.erase(probes, probes + 2);
   }
   const auto given = [&](const char* topic) {
     std::vector<Record> log = model.log(topic);

@@ -15,12 +15,15 @@
 
 #include "labs/grader/model/action.h"
 #include "labs/grader/model/model.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab::shop {
 
 inline constexpr int stage_count = 5;
 
-RunData data_of(uint64_t seed, int version);
+// Chooses the node that dies, and adds the topics with their replicas.
+void place_topics(WordMaker& make, RunData& data);
+
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
 
@@ -48,5 +51,10 @@ struct Books {
   [[nodiscard]] const Order* first_unsettled() const;  // null: none
 };
 Books books_of(const Model& model);
+
+// For the runs of the lab's earlier versions (earlier_versions.cc).
+RunData earlier_data(uint64_t seed, int version);
+bool has_probe_waves(const RunData& run);
+bool checks_early_restore(const RunData& run);
 
 }  // namespace kraftlab::shop

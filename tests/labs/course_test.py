@@ -41,6 +41,13 @@ def test_no_rule_decodes_a_request(folder, lab):
     assert {file.name for file in folder.glob("*.[ch]*") if "protocol/api/" in file.read_text()} == clients
 
 
+def test_only_the_file_of_earlier_versions_reads_a_labs_version():
+    reads_version = re.compile(r"\w(\.|->)lab_version\b")
+    sources = [file for folder, _ in LABS for file in folder.glob("*.[ch]*")]
+    readers = {file.name for file in sources if reads_version.search(file.read_text())}
+    assert readers == {"earlier_versions.cc"}
+
+
 @each_client_lab
 def test_references_use_three_libraries_and_old_protocol_versions(folder, lab):
     sources = "".join(file.read_text() for file in folder.glob("author/reference_*/*") if file.is_file())
