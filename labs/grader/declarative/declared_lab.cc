@@ -117,8 +117,8 @@ Finding stays_in_scope(const Model& model) {
   for (const auto& [topic, partitions] : task_of(model.run).inputs) {
     scope.commits.push_back(topic);
   }
-  const auto rest = without_large_file(task_of(model.run), model);
-  return check_scope(rest ? *rest : model, scope);
+  return *check_without_large_file(task_of(model.run), model,
+                                   [&](const Model& rest) { return check_scope(rest, scope); });
 }
 
 std::vector<Action> cue(const Model& model) {

@@ -19,17 +19,13 @@ namespace {
 
 using Waves = std::span<const Wave>;
 
-std::optional<int> exit_status_in(const Model& model, size_t stage) {
-  const auto start =
-      std::ranges::find(model.incarnations, static_cast<int>(stage) + 1, &Incarnation::program);
-  return start != model.incarnations.end() && start->is == ProgramState::Is::Ended
-             ? std::optional(start->status)
-             : std::nullopt;
+int program_of_stage(size_t stage) {
+  return static_cast<int>(stage) + 1;
 }
 
 bool is_rejected_job(const Task& task, const Model& model, size_t stage) {
   return task.is_job() && std::ranges::any_of(model.records, [&](const Record& record) {
-           return record.is_dropped && record.program == static_cast<int>(stage) + 1;
+           return record.is_dropped && record.program == program_of_stage(stage);
          });
 }
 
@@ -55,7 +51,7 @@ ExpectedTopic expected_in(const std::string& topic, const Task& task, Waves wave
   for (const Wave& wave : waves) {
     const std::vector<ExpectedRecord> outputs = outputs_of(wave, topic);
     if (!is_rejected_job(task, model, wave.stage) ||
-        exit_status_in(model, wave.stage).value_or(0) == 0) {
+        exit_status_of(model, program_of_stage(wave.stage)).value_or(0) == 0) {
       std::ranges::copy(outputs, std::back_inserter(expected.records));
       continue;
     }
@@ -63,7 +59,7 @@ ExpectedTopic expected_in(const std::string& topic, const Task& task, Waves wave
       const auto listed = std::ranges::find_if(outputs, [&](const ExpectedRecord& one) {
         return one.value == stored.value && (!one.key || one.key == stored.key);
       });
-      if (stored.program == static_cast<int>(wave.stage) + 1 && listed != outputs.end()) {
+      if (stored.program == program_of_stage(wave.stage) && listed != outputs.end()) {
         expected.records.push_back(*listed);
       }
     }
@@ -328,7 +324,7 @@ std::optional<Finding> violation_in(const Task& task, const Model& model) {
   std::vector<Wave> waves = waves_of(task);
   waves.resize(std::min(waves.size(), current_wave(model) + 1));
   std::optional<Finding> wrong = wrong_output(task, model, waves);
-  const bool has_exited = exit_status_in(model, waves.back().stage).has_value();
+  const bool has_exited = exit_status_of(model, program_of_stage(waves.back().stage)).has_value();
   if (wrong && wrong->final) {
     // After a rejection, a job can still withdraw its output with its exit status.
     wrong->final = has_exited || !is_rejected_job(task, model, waves.back().stage);
@@ -373,8 +369,8 @@ std::optional<Finding> first_violation(const Task& task, const Model& model) {
   if (auto violation = large_file_violation(task, model)) {
     return violation;
   }
-  const auto rest = without_large_file(task, model);
-  return violation_in_stages(task, rest ? *rest : model);
+  return check_without_large_file(
+      task, model, [&](const Model& rest) { return violation_in_stages(task, rest); });
 }
 
 }  // namespace kraftlab::declarative

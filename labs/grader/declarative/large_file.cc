@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "broker/evidence/faults.h"
+#include "labs/grader/declarative/schedule.h"
 #include "labs/grader/model/durations.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
@@ -46,14 +47,9 @@ std::pair<const Input*, const Input*> large_file_lines(const Task& task) {
       "same topic and key, and with different values");
 }
 
-const Incarnation* start_of_job(const Model& model, int program) {
-  const auto found = std::ranges::find(model.incarnations, program, &Incarnation::program);
-  return found != model.incarnations.end() ? &*found : nullptr;
-}
-
-bool has_job_succeeded(const Model& model, int program) {
-  const Incarnation* start = start_of_job(model, program);
-  return start != nullptr && start->is == ProgramState::Is::Ended && start->status == 0;
+bool has_large_file_begun(const Task& task, const Model& model) {
+  const int program = large_file_program(task);
+  return program != 0 && std::ranges::count(model.incarnations, program, &Incarnation::program) > 0;
 }
 
 // A transaction fails as a whole, so its records cannot overtake each other.
@@ -125,10 +121,8 @@ BinaryFiles large_file_of(const Task& task) {
 
 bool awaits_large_file(const Task& task, const Model& model) {
   const int before = static_cast<int>(large_file_stage(task)) + 1;
-  const Incarnation* start = start_of_job(model, large_file_program(task));
-  return large_file_program(task) != 0 && has_job_succeeded(model, before) &&
-         batches_one_key(model, before) &&
-         (start == nullptr || start->is != ProgramState::Is::Ended);
+  return large_file_program(task) != 0 && exit_status_of(model, before) == 0 &&
+         batches_one_key(model, before) && !exit_status_of(model, large_file_program(task));
 }
 
 void begin_large_file(const Task& task, std::vector<Action>& due) {
@@ -139,13 +133,16 @@ void begin_large_file(const Task& task, std::vector<Action>& due) {
 }
 
 std::optional<Finding> large_file_violation(const Task& task, const Model& model) {
+  if (!has_large_file_begun(task, model)) {
+    return std::nullopt;
+  }
   const int program = large_file_program(task);
-  const Incarnation* start = program != 0 ? start_of_job(model, program) : nullptr;
-  if (start != nullptr && start->is != ProgramState::Is::Ended) {
+  const std::optional<int> status = exit_status_of(model, program);
+  if (!status) {
     return fail_with({msg("the program exits when its file is stored"), msg("it was still running"),
                       msg("wait with {}, and then exit", terms::flush)});
   }
-  if (start == nullptr || start->status != 0) {
+  if (*status != 0) {
     return std::nullopt;
   }
   const std::vector<Fact> writes = decided_writes(model, program);
@@ -169,11 +166,13 @@ std::optional<Finding> large_file_violation(const Task& task, const Model& model
   return finding;
 }
 
-std::optional<Model> without_large_file(const Task& task, const Model& model) {
-  const int program = large_file_program(task);
-  if (program == 0 || start_of_job(model, program) == nullptr) {
-    return std::nullopt;
+std::optional<Finding> check_without_large_file(
+    const Task& task, const Model& model,
+    const std::function<std::optional<Finding>(const Model&)>& check) {
+  if (!has_large_file_begun(task, model)) {
+    return check(model);
   }
+  const int program = large_file_program(task);
   Model rest = model;
   std::erase_if(rest.records, [&](const Record& one) { return one.program == program; });
   for (Transaction& transaction : rest.transactions) {
@@ -182,7 +181,7 @@ std::optional<Model> without_large_file(const Task& task, const Model& model) {
   for (Exchange& exchange : rest.exchanges) {
     exchange.cut = exchange.cut && model.fact_of(exchange).program != program;
   }
-  return rest;
+  return check(rest);
 }
 
 }  // namespace kraftlab::declarative

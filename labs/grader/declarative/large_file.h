@@ -10,6 +10,7 @@
 // Other jobs never get this file. A job that waits for each record would need minutes for it.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -32,7 +33,9 @@ void begin_large_file(const Task& task, std::vector<Action>& due);
 
 std::optional<Finding> large_file_violation(const Task& task, const Model& model);
 
-// The run without the records of that start, which no stage lists. None: it has not begun.
-std::optional<Model> without_large_file(const Task& task, const Model& model);
+// Returns what `check` finds in the run without the large file's records, which no stage lists.
+std::optional<Finding> check_without_large_file(
+    const Task& task, const Model& model,
+    const std::function<std::optional<Finding>(const Model&)>& check);
 
 }  // namespace kraftlab::declarative

@@ -302,6 +302,13 @@ size_t current_wave(const Model& model) {
       model.deeds, [](const Deed& deed) { return deed.text.starts_with("stage "); }));
 }
 
+std::optional<int> exit_status_of(const Model& model, int program) {
+  const auto start = std::ranges::find(model.incarnations, program, &Incarnation::program);
+  return start != model.incarnations.end() && start->is == ProgramState::Is::Ended
+             ? std::optional(start->status)
+             : std::nullopt;
+}
+
 void plan_run(const Task& task, RunData& data) {
   data.lab_version = task.version;
   data.nodes = {"broker,controller"};

@@ -2,6 +2,7 @@
 // Each begins when the one before is complete, so it probes the state that a fault has left.
 #pragma once
 
+#include <optional>
 #include <span>
 
 #include "labs/grader/declarative/task.h"
@@ -17,6 +18,9 @@ struct Wave {
 
 std::vector<Wave> waves_of(const Task& task);
 size_t current_wave(const Model& model);
+
+// Returns the exit status of a program's first start. It is empty until that start has ended.
+std::optional<int> exit_status_of(const Model& model, int program);
 
 // Adds the nodes, topics, inputs and faults.
 void plan_run(const Task& task, RunData& data);
