@@ -1,7 +1,6 @@
 #include "labs/grader/declarative/guarantee.h"
 
 #include <algorithm>
-#include <string_view>
 #include <utility>
 
 #include "labs/grader/declarative/large_file.h"
@@ -105,14 +104,7 @@ Message advice_for_headers(const ExpectedTopic& wanted, const Record& record) {
 
 // The last crash or planned error of the current stage before that frame; null: none.
 const Fact* fault_before(const Model& model, Frame frame) {
-  uint64_t stage_began = 0;
-  std::string_view stage;
-  for (const Deed& deed : model.deeds) {  // "stage 3, input 5"
-    const std::string_view name = std::string_view(deed.text).substr(0, deed.text.find(','));
-    if (name.starts_with("stage ") && std::exchange(stage, name) != name) {
-      stage_began = deed.after_frame;
-    }
-  }
+  const uint64_t stage_began = frame_before_stage(model);
   for (uint64_t before = frame - 1; before > stage_began; --before) {
     const FiredFault& fault = model.exchanges.at(before - 1).fault;
     if (fault.is_crash() || fault.is(FaultAction::Stall) || fault.is(FaultAction::Reject) ||

@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <string_view>
+#include <utility>
 
 #include "broker/evidence/faults.h"
 #include "labs/grader/declarative/large_file.h"
@@ -11,12 +13,20 @@
 #include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/run/run_monitor.h"
+#include "labs/local/os/words.h"
 #include "protocol/base64.h"
 
 namespace kraftlab::declarative {
 namespace {
 
 constexpr int output_leader = 1;  // of several brokers, it has nothing but the outputs
+
+// How the evidence records the start of each wave but the first. Stored runs have this format.
+constexpr const char* wave_format = "stage {}, input {}";
+
+bool begins_wave(const Deed& deed) {
+  return arguments_in(wave_format, deed.text).has_value();
+}
 
 std::string list_name(size_t wave, const std::string& topic, bool is_aborted) {
   return fmt::format("{}-{}-{}", is_aborted ? aborted_list_prefix : ".input", wave, topic);
@@ -298,8 +308,19 @@ std::vector<Wave> waves_of(const Task& task) {
 }
 
 size_t current_wave(const Model& model) {
-  return static_cast<size_t>(std::ranges::count_if(
-      model.deeds, [](const Deed& deed) { return deed.text.starts_with("stage "); }));
+  return static_cast<size_t>(std::ranges::count_if(model.deeds, begins_wave));
+}
+
+uint64_t frame_before_stage(const Model& model) {
+  uint64_t frame = 0;
+  std::string_view stage;
+  for (const Deed& deed : model.deeds) {
+    const auto fields = arguments_in(wave_format, deed.text);
+    if (fields && std::exchange(stage, fields->front()) != fields->front()) {
+      frame = deed.after_frame;
+    }
+  }
+  return frame;
 }
 
 std::optional<int> exit_status_of(const Model& model, int program) {
@@ -379,7 +400,7 @@ std::vector<Action> due_actions(const Task& task, const Model& model, bool is_co
   if (const size_t next = current_wave(model) + 1;
       is_complete && !awaits_commit && !awaits_response(model) && next < waves.size()) {
     const size_t stage = waves[next].stage;
-    due.emplace_back(action::Note{fmt::format("stage {}, input {}", stage + 1, next + 1)});
+    due.emplace_back(action::Note{fmt::format(wave_format, stage + 1, next + 1)});
     change_faults(task, model, waves, next, due);
     const bool is_first = stage != waves[next - 1].stage;
     const bool rebalances = is_first && task.stages[stage].faults.contains("rebalance");

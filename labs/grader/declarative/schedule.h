@@ -19,6 +19,9 @@ struct Wave {
 std::vector<Wave> waves_of(const Task& task);
 size_t current_wave(const Model& model);
 
+// Returns the number of the last frame before the current stage, or 0 in the first stage.
+uint64_t frame_before_stage(const Model& model);
+
 // Returns the exit status of a program's first start. It is empty until that start has ended.
 std::optional<int> exit_status_of(const Model& model, int program);
 
