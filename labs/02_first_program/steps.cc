@@ -1,4 +1,4 @@
-// Lab 02, the checks of its steps: what the records alone do not show about the program's loop.
+// Lab 02: the checks of its steps, which look at how the program's loop ends.
 #include <algorithm>
 #include <array>
 
@@ -9,7 +9,7 @@
 namespace kraftlab {
 namespace {
 
-// Null if the program still runs, or if the grader has stopped it.
+// Returns the program's last start if it has exited by itself, and otherwise null.
 const Incarnation* exited_program(const Model& model) {
   return !model.incarnations.empty() && model.incarnations.back().is == ProgramState::Is::Ended
              ? &model.incarnations.back()

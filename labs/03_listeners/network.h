@@ -1,4 +1,5 @@
-// Lab 03's container network, as the deeds of a run tell it (labs/grader/compose/container.h).
+// Lab 03: which addresses lead to the broker, judged by the listeners and published ports that the
+// evidence records (labs/grader/compose/container.h).
 #pragma once
 
 #include <string>
@@ -8,14 +9,15 @@
 
 namespace kraftlab {
 
-// "127.0.0.1:9092" is "localhost:9092", as in the deeds.
+// Turns "127.0.0.1:9092" into "localhost:9092", which is how the evidence spells it.
 std::string canonical_address(const std::string& address);
 
-// Why "HOST:PORT" does not lead from that place to a listener for clients, and what to change.
-// Empty: it does, or the evidence is of a release that did not record the ports.
+// Says why `address` does not lead from `place` ("inside" or "outside" the container network) to a
+// listener for clients. Returns nothing if it does, or if the evidence is too old to have the
+// ports.
 Message why_unreachable(const Model& model, const std::string& place, const std::string& address);
 
-// No address at all leads from that place to a listener for clients, whatever a program tries.
+// Whether no address at all leads from `place` to a listener for clients.
 bool is_cut_off(const Model& model, const std::string& place);
 
 }  // namespace kraftlab

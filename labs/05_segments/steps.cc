@@ -9,7 +9,8 @@
 namespace kraftlab {
 namespace {
 
-// Step 2 sends each batch whole, and later steps send its records. Step 3 leaves out compressed ones.
+// Checks that the program has found each uncompressed batch. The lab's step 2 sends a batch whole,
+// and later steps send its records, so both forms count.
 Finding batches_are_found(const Model& model) {
   const std::vector<Record> output = model.output("decoded");
   for (const LogRecord& first : intact_log_records(model)) {

@@ -20,7 +20,7 @@ constexpr Term is_null{.usual = "value == null",
                        .franz_go = "record.Value == nil",
                        .java = "record.value() == null"};
 
-// A current address that no Fetch of day 9 returned.
+// Returns a customer's current address that no Fetch of day 9 delivered, if there is one.
 std::optional<Record> unread_address(const Model& model) {
   const Frame morning = days::last_morning(model);
   const std::vector<Fetch> fetches = model.fetches_from("addresses");
@@ -34,7 +34,8 @@ std::optional<Record> unread_address(const Model& model) {
   return std::nullopt;
 }
 
-// The book has all addresses but the empty ones. False: it does not.
+// If the book lacks only customers with an empty address, explains that in `finding`, and returns
+// true.
 bool diagnose_empty_values(const Model& model, const ExpectedTopic& wanted, Finding& finding) {
   std::string customer;
   for (const Difference& one : differences(model, wanted)) {

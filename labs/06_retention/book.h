@@ -1,4 +1,4 @@
-// Lab 06, the address book: what a reader of the compacted topic has to make of it.
+// Lab 06: the rule about the address book, which the program builds from the compacted topic.
 #pragma once
 
 #include <map>
@@ -11,10 +11,10 @@
 
 namespace kraftlab::book {
 
-// By name: the last record in `addresses` of each customer who has not left.
+// Returns the last record in `addresses` of each customer who has not left, by the customer's name.
 std::map<std::string, Record> current_addresses(const Model& model);
 
-// Tells null from empty.
+// Describes a record's value for a verdict, with different words for null and for an empty value.
 Message words_for(const std::optional<std::string>& value);
 
 Finding check(const Model& model);

@@ -20,8 +20,9 @@ std::string list_of(std::string_view topic, int day) {
   return fmt::format("{}-{}", topic, day);
 }
 
-// Customers move, have no known address, or leave. Each of these happens on each day but the first,
-// where all arrive, and some twice.
+// Draws each day's address changes. On the first day, all customers get an address, and three get a
+// second one. On each later day, some customers move, one leaves, and one's address becomes
+// unknown.
 class Customers {
  public:
   explicit Customers(WordMaker& make) : make_(make) {
@@ -54,7 +55,7 @@ class Customers {
   std::string moved(const std::string& name) {
     return random_line(make_, "moved {} {} {}", {the_text(name), a_number(1, 99), a_word(9)});
   }
-  // Not the first: that one moves every day. Nor the last, who never does.
+  // Picks any customer but the first, who moves every day, and the last, who never moves again.
   const std::string& pick() { return names_[make_.number(1, names_.size() - 2)]; }
   std::string take() {
     const auto taken =
@@ -68,7 +69,7 @@ class Customers {
   std::vector<std::string> names_;
 };
 
-// "moved NAME ADDRESS", "unknown NAME" or "left NAME"
+// Parses a line such as "moved NAME ADDRESS", "unknown NAME" or "left NAME".
 ExpectedRecord address_in(const std::string& line) {
   const size_t name = line.find(' ') + 1;
   const size_t end = line.find(' ', name);
@@ -98,14 +99,14 @@ RunData make_data(uint64_t seed) {
   data.acts.back()["LAB_DATA"] = "";
   add_calendar(data, all_days);
 
-  // Only a reader of the topic knows these. They stay in the active segment, so that reader also
-  // gets an older record of each key.
+  // The grader writes these last changes itself, so only a reader of the topic knows them. They
+  // stay in the active segment, so that reader also gets an older record of each key.
   std::vector<std::string> changes;
   for (const std::string& line : customers.later_day()) {
     const auto [value, key, headers] = address_in(line);
     changes.push_back(key.value_or("") + (value ? ":" + *value : ""));
   }
-  const std::string name = make.word(7);  // a customer who leaves and comes back
+  const std::string name = make.word(7);  // This customer leaves, and then comes back.
   changes.insert(changes.end(), {name, fmt::format("{}:1 {}", name, make.word(9))});
   add_morning_records(data, reading, "addresses", changes);
   return data;

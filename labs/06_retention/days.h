@@ -1,4 +1,4 @@
-// Lab 06, the days: the data of each, and on which day something happened.
+// Lab 06: the data of each simulated day, and the day on which something happened in a run.
 #pragma once
 
 #include <array>
@@ -20,17 +20,18 @@ inline constexpr int reading = 9;
 
 RunData make_data(uint64_t seed);
 
-// What the day's file for `visits` or `addresses` says.
+// Returns the records that the program must write to `topic` (visits or addresses) on that day.
 std::vector<ExpectedRecord> records_for(const RunData& data, const std::string& topic, int day);
 
-// The day on which the broker read that frame.
+// Returns the simulated day on which the broker received that frame.
 int day_of(const Model& model, uint64_t frame);
 
-// The grader's write to `addresses` on day 9: the broker has cleaned up, and the program has not
-// started. 0: the run has not come so far.
+// Returns the frame of the grader's write to `addresses` on day 9, which comes after the broker's
+// cleanup and before the program's start. Returns 0 if the run has not come so far.
 Frame last_morning(const Model& model);
 
-// Partition 0 before that write, or at the end of an earlier day.
+// Returns the state of partition 0 at the end of `day`. For day 9, it is the state before
+// last_morning().
 kafka::evidence::LogState log_on(const Model& model, std::string_view topic, int day);
 
 // For the runs of the lab's earlier versions (earlier_versions.cc).

@@ -7,7 +7,7 @@
 namespace kraftlab::topic_settings {
 namespace {
 
-constexpr int64_t week_ms = 7 * calendar_day_ms;  // the default of retention.ms and segment.ms
+constexpr int64_t week_ms = 7 * calendar_day_ms;  // The default of retention.ms and segment.ms.
 
 int64_t visits_setting_ms(const Model& model, const std::string& name) {
   const std::string value = model.config_of("visits")[name];

@@ -1,4 +1,4 @@
-// Lab 06, the settings of the two topics: which are wrong, and the advice for each.
+// Lab 06: finds wrong settings of the topics `visits` and `addresses`, and gives advice for each.
 #pragma once
 
 #include <optional>
@@ -9,10 +9,12 @@
 
 namespace kraftlab::topic_settings {
 
-// The topic has one partition, and forgets only by the settings that it got on day 1.
+// Fails unless the topic has one partition, keeps the settings of day 1, and the program deletes
+// nothing itself.
 std::optional<Finding> wrong_setup(const Model& model, const std::string& topic);
 
-// If the program's settings never reached the topic, advice about their values would mislead.
+// Returns `otherwise`, unless the broker created the topic automatically. The program's settings
+// then never reached the topic, and advice about their values would mislead.
 Message settings_advice(const Model& model, const std::string& topic, Message otherwise);
 
 bool keeps_a_week(const Model& model);
@@ -20,7 +22,8 @@ bool has_size_limit(const Model& model, const std::string& topic);
 
 Message retention_advice(const Model& model, bool is_early);
 
-// With the policy delete, old records go unless retention has no limit.
+// Whether retention can delete the topic's records: its policy has `delete`, and a limit of time or
+// size.
 bool may_delete(const Model& model, const std::string& topic);
 
 Message compaction_advice(const Model& model);

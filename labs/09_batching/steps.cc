@@ -8,8 +8,9 @@
 namespace kraftlab {
 namespace {
 
-// A client that waits for linger.ms (by default 5 ms) sends no batch sooner, except its last. After
-// flush(), the quickest arrive at once, even on a busy machine.
+// Fails if the program flushes after each reading. A client that waits for linger.ms (by default 5
+// ms) sends no batch sooner, except its last. After flush(), the quickest batches arrive at once,
+// even on a busy machine.
 Finding readings_may_wait(const Model& model) {
   constexpr int64_t at_once_ms = 3;
   constexpr size_t samples_min = 10;

@@ -7,12 +7,13 @@ namespace kraftlab {
 
 // Adds why a worker did not get to the end of its source, if the model shows it.
 Finding with_stall_diagnosis(const Model& model, const Mode& mode, Finding finding);
-// The last of `commits` is not the end of the source.
+// Advises a worker whose last commit is not the end offset of its source topic.
 Message advice_on_last_commit(const Model& model, const Mode& mode,
                               const std::vector<Commit>& commits);
-// Empty unless the commits show why a restart began too early.
+// Explains why a restarted worker began at too early an offset. Empty if the commits show no cause.
 Message advice_on_restart(const Model& model, const Mode& mode);
-// The commit of that advert was rejected. False: it was not.
+// If the broker rejected the commit for the advert at `offset`, says so in `finding`, and returns
+// true.
 bool diagnose_rejected_commit(const Model& model, size_t offset, Finding& finding);
 Message advice_on_order(const Mode& mode);
 

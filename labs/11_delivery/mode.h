@@ -14,14 +14,15 @@ struct Mode {
   const char* sink;
   Times times;
 
-  // A record's index is its offset in the source.
+  // Returns what the sink topic must contain. A record's index is its offset in the source topic.
   ExpectedTopic output(const Model& model, Times how_often) const;
   std::vector<Commit> effective_commits(const Model& model) const;
-  // The first effective commit beyond that offset; null: none.
+  // Returns the first commit beyond `offset` that took effect, or null.
   const Commit* commit_past(const Model& model, size_t offset) const;
 
-  bool has_ended(const Model& model) const;  // by itself
-  // The worker has had its chance: it ended, or it was stopped at a limit.
+  bool has_ended(const Model& model) const;  // Whether the worker has exited by itself.
+  // Whether the worker has exited, or the grader has stopped it at the time limit or the idle
+  // limit.
   bool is_over(const Model& model) const;
 };
 

@@ -43,7 +43,8 @@ void diagnose_repeat(const Model& model, const Stage& stage, const Difference& r
   }
 }
 
-// true: of the worker "mail"
+// Returns each worker's last join. The key is true for the mail worker, and false for the invoice
+// worker.
 std::map<bool, Join> last_joins(const Model& model) {
   std::map<bool, Join> last;
   for (const Join& join : joins_of(model)) {
@@ -52,7 +53,7 @@ std::map<bool, Join> last_joins(const Model& model) {
   return last;
 }
 
-// In one group a worker may get no partition, or the other's. Empty: they have two groups.
+// Returns advice if both workers are in one group, where each may get no partition or the other's.
 Message shared_group_advice(const Model& model) {
   auto last = last_joins(model);
   return last.size() == 2 && last[false].group == last[true].group
@@ -61,7 +62,7 @@ Message shared_group_advice(const Model& model) {
              : Message();
 }
 
-// What keeps a worker out of its group at the end of the run; empty: nothing.
+// Explains what keeps a worker out of its group at the end of the run. Empty if nothing does.
 Message group_advice(const Model& model) {
   if (Message shared = shared_group_advice(model); !shared.empty()) {
     return shared;
@@ -95,7 +96,7 @@ void diagnose_surplus(const Model& model, const Stage& stage, const Record& surp
           : shared;
 }
 
-// A worker has lived on after an error. False: none has.
+// If a worker kept running after a rejected request, advises it to seek back, and returns true.
 bool diagnose_abort(const Model& model, Finding& finding) {
   for (const Fact& request : model.requests) {
     if (request.is_rejected && request.incarnation >= 0 &&
@@ -117,7 +118,8 @@ void diagnose_missing(const Model& model, const Stage& stage, Finding& finding) 
     return;
   }
   const Message group = group_advice(model);
-  finding.is_diagnosed = !shared_group_advice(model).empty();  // a fenced worker crashes
+  // A shared group also explains a crash: one worker fences the other.
+  finding.is_diagnosed = !shared_group_advice(model).empty();
   finding.advice =
       !group.empty() ? group
       : !model.sent(stage.sink).empty() && model.output(stage.sink).empty()
@@ -160,7 +162,8 @@ Finding outputs_are_exactly_once(const Model& model) {
   if (mails.size() < model.run.list("orders").size() + model.run.list(".later").size()) {
     return not_reached(expected);
   }
-  for (const Stage& stage : stages) {  // or the next start would repeat the last output
+  // The last commit must be past the last input, or the next start would repeat the last output.
+  for (const Stage& stage : stages) {
     const int64_t last_input = model.log(stage.source).back().offset;
     const Commit* commit = commit_with(model, stage, model.output(stage.sink).back());
     if (commit != nullptr && commit->offset <= last_input) {

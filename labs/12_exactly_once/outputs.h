@@ -1,4 +1,5 @@
-// Lab 12, the outcome: one committed output for each input, and the cause if it is not so.
+// Lab 12: checks that each input has exactly one committed output, and finds the cause if it has
+// not.
 #pragma once
 
 #include "labs/12_exactly_once/scenario.h"
@@ -10,7 +11,7 @@ inline constexpr Term send_offsets{.usual = "send_offsets_to_transaction()",
                                    .franz_go = "GroupTransactSession.End()",
                                    .java = "sendOffsetsToTransaction()"};
 
-// The input offset that is committed together with an output; null: none.
+// Returns the commit of an input offset that is in the same transaction as `output`, or null.
 const Commit* commit_with(const Model& model, const Stage& stage, const Record& output);
 
 Finding outputs_are_exactly_once(const Model& model);

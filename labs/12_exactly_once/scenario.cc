@@ -14,11 +14,11 @@ namespace kraftlab::exactly_once {
 namespace {
 
 constexpr size_t suspend_fault = 0;
-// The successor's first crash waits for auto.commit.interval.ms, so a consumer that commits by itself
-// does so in every run.
+// The program that replaces the suspended one runs for so long before its first crash. That
+// outlasts auto.commit.interval.ms, so a consumer that commits automatically does so in every run.
 constexpr int64_t undisturbed_us = timer_pause_us;
 
-// When the program that replaced the suspended one wrote its first committed output.
+// Returns when the program that replaced the suspended one wrote its first committed output.
 std::optional<int64_t> takeover_time_us(const Model& model) {
   const Event* suspended = find_program(model, suspended_program, ProgramState::Is::Suspended);
   for (const Record& record : model.output(stages[0].sink)) {
@@ -30,15 +30,16 @@ std::optional<int64_t> takeover_time_us(const Model& model) {
   return std::nullopt;
 }
 
-// The first worker has sent all that it sends before the delayed answer.
+// Whether the invoice worker has had time to send all that it sends before the delayed response
+// comes.
 bool waits_for_its_answer(const Model& model) {
   constexpr int64_t offsets_us_max = 300'000;
   const Exchange* delayed = model.fault(suspend_fault);
   return delayed != nullptr && model.requests.back().arrived_us > delayed->time_us + offsets_us_max;
 }
 
-// Only its timeout would end it: its program has died, or has gone on with a new producer, as
-// Spring Kafka does after a failed commit.
+// Whether only its timeout would end this transaction: its program has died, or has gone on with a
+// new producer, as Spring Kafka does after a failed commit.
 bool is_abandoned(const Model& model, const Transaction& open) {
   const Fact& began = open.began;
   if (open.end != Transaction::End::Open || began.incarnation < 0) {
@@ -113,7 +114,7 @@ bool has_new_ids(const Model& model) {
 }
 
 std::vector<Action> cue(const Model& model) {
-  std::vector<Action> deeds = {action::StartProgram{3}};  // the other worker
+  std::vector<Action> deeds = {action::StartProgram{3}};  // Program 3 is the mail worker.
   for (const Transaction& open : model.transactions) {
     if (is_abandoned(model, open)) {
       deeds.emplace_back(action::AbortTransaction{static_cast<int>(open.began.frame.number),
@@ -131,7 +132,8 @@ std::vector<Action> cue(const Model& model) {
     if (model.incarnations.front().ended_us != INT64_MAX) {
       deeds.insert(deeds.end(), {action::SendList{aborted_list_prefix, "orders"},
                                  action::SendList{".later", "orders"}});
-    } else if (has_new_ids(model)) {  // it may stay as a member of the group
+    } else if (has_new_ids(model)) {
+      // Nothing fences the resumed program, so it may stay in the group for good.
       deeds.emplace_back(action::KillProgram{suspended_program});
     }
   }

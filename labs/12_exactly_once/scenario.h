@@ -1,8 +1,9 @@
 // Lab 12: the run's data, and what the grader does in it.
 //
-// The first worker is suspended inside a transaction and replaced. Both workers crash at every
-// boundary of their cycle: the second meanwhile, the first when more orders come. Then each step of
-// the first is also rejected. An aborted order precedes the later ones.
+// The invoice worker is suspended inside a transaction, and replaced. Both workers crash at every
+// boundary of their cycle: the mail worker meanwhile, and the invoice worker when more orders come.
+// Then the broker also rejects each step of the invoice worker. An aborted order precedes the later
+// orders.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,7 @@ struct Stage {
   const char* worker;
   const char* source;
   const char* sink;
-  const char* prefix;  // of its output for an order
+  const char* prefix;  // The worker's output is this prefix, followed by the order.
 };
 inline constexpr Stage stages[] = {{"invoice", "orders", "invoices", "invoice: "},
                                    {"mail", "invoices", "mails", "mail: invoice: "}};
@@ -30,13 +31,15 @@ inline constexpr Stage stages[] = {{"invoice", "orders", "invoices", "invoice: "
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
 
-// The InitProducerId of the worker's next start, if no later start has this transaction's id; else
-// null. Then nothing but its timeout ends an open transaction of a dead program.
+// Returns the InitProducerId of the worker's next start, or null if a later start reuses this
+// transaction's id. Without such a reuse, only its timeout ends a dead program's open transaction.
 const ProducerInit* successor_with_new_id(const Model& model, const Transaction& transaction);
-// That is so for the suspended program, as with Kafka Streams. Only the group can fence it.
+// Whether the suspended program's successor uses another transactional id, as Kafka Streams does.
+// Only the group can then fence the suspended program.
 bool has_new_ids(const Model& model);
 
-// For the orders that the grader has written so far.
+// Returns what the worker's sink topic must contain for the orders that the grader has written so
+// far.
 ExpectedTopic expected_output(const Model& model, const Stage& stage);
 
 // For the runs of the lab's earlier versions (earlier_versions.cc).

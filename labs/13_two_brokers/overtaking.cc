@@ -14,10 +14,11 @@ std::optional<Finding> overtaken_payment(const Model& model, const std::string& 
                                          const std::string& list) {
   const std::vector<std::string>& lines = model.run.list(list);
   const std::vector<Record> sent = model.sent(topic);
-  // By line: its last attempt, if the leader did not append it.
+  // For each line whose last attempt the leader did not append, this has that attempt.
   std::map<ptrdiff_t, const Record*> refused;
   std::set<ptrdiff_t> acknowledged;
-  std::map<uint64_t, uint64_t> first_overtaking;  // frames, by the refused frame
+  // Maps the frame of a refused request to the frame of the first request that overtook it.
+  std::map<uint64_t, uint64_t> first_overtaking;
   for (const Record& record : sent) {
     const ptrdiff_t line = std::ranges::find(lines, record.value) - lines.begin();
     if (line == std::ssize(lines) || acknowledged.contains(line)) {

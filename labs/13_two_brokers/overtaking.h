@@ -11,8 +11,9 @@
 
 namespace kraftlab {
 
-// The failure, if two requests without sequence numbers passed the same refused one. A single request
-// may: librdkafka prepares its next request before the response arrives, also with max.in.flight=1.
+// Fails if two requests without sequence numbers overtook the same refused request. A single
+// request may do so, because librdkafka prepares its next request before the response arrives, also
+// with max.in.flight=1.
 std::optional<Finding> overtaken_payment(const Model& model, const std::string& topic,
                                          const std::string& list);
 

@@ -15,7 +15,7 @@ namespace kraftlab::unclean_election {
 namespace {
 
 constexpr int64_t return_us_max =
-    3'000'000;  // a reader may look at the end first, and then go back
+    3'000'000;  // A reader may look at the end of the log first. It has this long to go back.
 
 constexpr Term no_reset{.usual = "auto.offset.reset=error",
                         .kafka_python = "auto_offset_reset='none'",
@@ -29,7 +29,7 @@ Message repair_advice() {
       no_reset);
 }
 
-// The reader's Fetch requests for offsets of broker 2 that come after the first early click.
+// Returns the reader's Fetch requests to broker 2 that skip the first early click.
 std::vector<Fetch> skipping_fetches(const Model& model) {
   const int64_t kept = fetched(model, clicks_topic);
   const int64_t end = kept + std::ssize(early_clicks(model));
@@ -73,7 +73,8 @@ bool copies_again(const Model& model, Frame frame) {
   });
 }
 
-// Both brokers use the same offsets, so a delivery counts only from the one that took the click.
+// Whether a Fetch delivered this click by `until_us`. Both brokers use the same offsets, so a
+// delivery counts only if it came from the broker that stored the click.
 bool was_read(const Model& model, const std::optional<std::string>& value, int64_t until_us) {
   return std::ranges::any_of(model.records, [&](const Record& click) {
     return click.topic == clicks_topic && click.value == value &&

@@ -6,10 +6,11 @@
 
 namespace kraftlab::unclean_election {
 
-// At the new leader, the reader skips no click and copies none again.
+// Checks that the reader skips no click at the new leader, and copies no click again.
 Finding check_resumption(const Model& model, bool has_new_leader);
 
-// The closed outcome of `seen`.
+// Checks that `seen` has each click once, only after a Fetch has delivered it, and has nothing
+// else.
 Finding check_copies(const Model& model, const Message& expected);
 
 }  // namespace kraftlab::unclean_election

@@ -20,7 +20,8 @@
 namespace kraftlab::unclean_election {
 namespace {
 
-// Fewer than those of noon, so that even a client without leader epochs gets an error.
+// The grader writes fewer early clicks than the lost clicks of noon. So the reader's offset is past
+// the end of the log, and even a client without leader epochs gets an error.
 Action early_clicks_deed(const RunData& run) {
   WordMaker make(~run.seed);
   const uint64_t count = std::max<size_t>(run.list("clicks-noon").size(), 5) - make.number(1, 2);
@@ -31,7 +32,8 @@ Action early_clicks_deed(const RunData& run) {
   return send;
 }
 
-// A killed broker loses what it has not yet written to its evidence.
+// Whether the evidence shows that the reader got noon's last click. The kill must wait for that,
+// because a killed broker loses what it has not yet written to its evidence.
 bool is_noon_delivered(const Model& model) {
   const int64_t last =
       std::ssize(model.run.list("clicks-morning")) + std::ssize(model.run.list("clicks-noon")) - 1;

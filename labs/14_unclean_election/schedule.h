@@ -18,7 +18,7 @@ namespace kraftlab::unclean_election {
 inline constexpr const char* ledger_topic = "ledger";
 inline constexpr const char* clicks_topic = "clicks";
 inline constexpr const char* seen_topic = "seen";
-inline constexpr int leader_id = 1;  // of both topics, and the one that dies
+inline constexpr int leader_id = 1;  // This broker leads both topics, until it is killed.
 inline constexpr int follower_id = 2;
 inline constexpr int reader_act = 3;
 
@@ -26,19 +26,21 @@ SteppedTopic ledger(const Model& model);
 
 SteppedTopic clicks(const Model& model);
 
-// The end of broker 2's log, until broker 1 dies.
+// Returns the log end offset that broker 2 had reached when broker 1 died, or has reached so far.
 int64_t fetched(const Model& model, std::string_view topic);
 
-// What the controller decided when broker 1 was dead.
+// Returns the topic's first change of leader after the death of broker 1.
 std::optional<Leadership> election_of(const Model& model, std::string_view topic);
 
-// The planned faults, for a finding. Empty until broker 1 is dead.
+// Describes the cut and the kill for a finding. Empty until broker 1 is dead.
 Message death_line(const Model& model);
 
-// What the grader has written to broker 2 while the reader was suspended. Earlier releases wrote nothing.
+// Returns the early clicks, which the grader wrote to broker 2 while the reader was suspended. Runs
+// of earlier releases have none.
 std::vector<Record> early_clicks(const Model& model);
 
-// The reader's first Fetch from broker 2 that skips no click. The answer may take as long as the client likes.
+// Returns the reader's first Fetch from broker 2 that skips no click. It counts even before its
+// response, because the client chooses how long the broker holds a Fetch.
 std::optional<Fetch> resumed_at(const Model& model);
 
 // 1. The morning is written and copied: the brokers are cut off from each other, noon begins.
@@ -50,8 +52,9 @@ std::optional<Fetch> resumed_at(const Model& model);
 // 6. The reader has seen those, too: the dead broker is restarted, and the evening's bookings come.
 std::vector<Action> cue(const Model& model);
 
-// Broker 2 led while nobody had done anything to broker 1: on a machine that is too busy for the
-// heartbeats. The leaders also move when the cluster stops, after the programs' last request.
+// Returns the frame after which broker 2 became a leader although broker 1 was not yet killed. That
+// happens on a machine that is too busy for the heartbeats. Changes after the programs' last
+// request do not count, because the leaders also move when the cluster stops.
 std::optional<Frame> led_too_early(const Model& model);
 
 }  // namespace kraftlab::unclean_election

@@ -18,8 +18,9 @@
 namespace kraftlab::quorum_runbook {
 namespace {
 
-// Another controller leads in a later epoch, and the broker knows. This compares epochs and not times:
-// the election may be over before the grader has recorded the deed that caused it.
+// Whether another controller leads in a later epoch, and the broker knows it. This compares epochs
+// and not times, because the election may be over before the grader has recorded the action that
+// caused it.
 bool has_successor(const Model& model, const QuorumEpoch& before) {
   return std::ranges::any_of(quorum_epochs(model), [&](const QuorumEpoch& next) {
     return next.leader != before.leader && next.epoch > before.epoch &&
@@ -35,12 +36,14 @@ std::vector<Step> steps_begun(const Model& model) {
   for (const auto& variables : model.run.acts) {
     Step step{static_cast<int>(steps.size()) + 1, variables.at("STEP"), variables.at("TOPIC"),
               steps.empty() ? 0 : steps.back().ended_us()};
-    const bool has_starts = !model.incarnations.empty();  // the first release recorded none
+    // The first release recorded no starts of programs.
+    const bool has_starts = !model.incarnations.empty();
     if (step.began_us == INT64_MAX ||
         (has_starts && act_started_us(model, step.act) == INT64_MAX)) {
       break;
     }
-    // The grader records a start after it has happened, but the step's deeds before it.
+    // A step begins with the grader's last action before its program starts. The start itself is
+    // recorded only after it has happened, so the program's first requests could precede it.
     for (const Deed& deed : model.deeds) {
       if (has_starts && deed.time_us < act_started_us(model, step.act)) {
         step.began_us = deed.time_us;

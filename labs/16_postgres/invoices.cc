@@ -30,7 +30,8 @@ Message one_transaction_advice() {
       "crash leaves both or neither");
 }
 
-// False if the order is in handled for another reason, or not at all.
+// If the order is in `handled` because the sink commits that table without the invoice, explains
+// that in `finding`, and returns true.
 bool diagnose_handled_alone(const Model& model, const std::string& order, Finding& finding) {
   if (!is_handled(model, order) || !commits_handled_alone(model)) {
     return false;
@@ -121,7 +122,8 @@ Finding missing_invoice(const Model& model, const std::string& order, const Mess
   return finding;
 }
 
-// A wrong invoice counts even if it is deleted later: others could read it.
+// Finds a surplus or repeated invoice. It counts even if it is deleted later, because others could
+// read it.
 std::optional<Failure> wrong_invoice(const Model& model, const Orders& due,
                                      const Orders& invoices) {
   for (const std::string& invoice : invoices) {
@@ -135,8 +137,10 @@ std::optional<Failure> wrong_invoice(const Model& model, const Orders& due,
   return std::nullopt;
 }
 
-// No invoice is committed before the sink's first crash after such a commit. An offset that it sends
-// before then is early, even if a crash keeps it from the broker. A table of its own may have the event.
+// Fails if the sink commits an offset before any invoice. The grader crashes the sink right after
+// its first committed invoice, so an offset that it sends before that crash is too early, even if
+// it never reaches the broker. A sink with a table of its own is excused, because that table may
+// have the event.
 std::optional<Finding> early_offset(const Model& model, const Message& expected) {
   const auto commits = model.commits_for(events_topic);
   const auto first =
@@ -154,7 +158,8 @@ std::optional<Finding> early_offset(const Model& model, const Message& expected)
     return std::nullopt;
   }
   const Record event = model.log(events_topic).at(0);
-  // The grader reads the tables before each restart.
+  // The failure is final once the sink has restarted, because the grader reads the tables before
+  // each restart.
   const bool is_settled = std::ranges::any_of(model.incarnations, [&](const Incarnation& one) {
     return one.program == sink_program && one.started_us > first->arrived_us;
   });
@@ -189,7 +194,8 @@ Finding orders_have_one_invoice(const Model& model) {
     invoices = orders_in(table);
     if (auto failure = wrong_invoice(model, due, invoices)) {
       failure->expected = expected;
-      // The sink's next commit shows whether it writes handled in a transaction of its own.
+      // The failure is final only after the sink's next commit, which shows whether the sink writes
+      // `handled` in a transaction of its own.
       const bool has_gone_on = commits_handled_alone(model) ||
                                latest_table(model, "invoices").rows.size() > invoices.size();
       return fail_with(std::move(*failure), has_gone_on);

@@ -1,4 +1,4 @@
-// Lab 16: the rule about the sink.
+// Lab 16: the rule that the sink writes exactly one invoice for each order.
 #pragma once
 
 #include "labs/grader/model/model.h"

@@ -14,7 +14,7 @@
 namespace kraftlab::postgres {
 namespace {
 
-constexpr size_t late_from_end = 3;  // in other_orders()
+constexpr size_t late_from_end = 3;  // The late order is the third from the end of other_orders().
 
 // labs/16_postgres/database_schema.h explains the schema `grader`.
 constexpr const char* tables = R"sql(
@@ -47,7 +47,8 @@ insert into grader.watched values
                      from grader.own_writes group by 1, 2 order by 1, 2$$);
 )sql";
 
-// A second invoice may be deleted again before the grader reads the table. Its commit notes it.
+// The sink may delete a second invoice before the grader reads the table, so a trigger records each
+// second invoice at its commit.
 constexpr const char* second_invoices = R"sql(
 create table grader.repeats (order_id text, amount int);
 create function grader.note_second_invoice() returns trigger language plpgsql security definer as $$
@@ -62,10 +63,11 @@ insert into grader.watched values
   ('second_invoices', 'select distinct order_id, amount from grader.repeats order by 1, 2');
 )sql";
 
-// The shop crashes before its first commit and after its last, so it need not know where to resume.
-// The relay's crashes at Produce come first: a held commit would hide that it does not wait for the
-// broker's answer. Its crashes at commits wait for the second of other_orders(), and so for the
-// rejection: a rollback would undo what the relay did about that.
+// This function decides when a program may crash at a database commit. The shop crashes before its
+// first commit and after its last, so it need not know where to resume. The relay's crashes at
+// Produce come first, because a held commit would hide that it does not wait for the broker's
+// response. Its crashes at commits wait for the second of other_orders(), and so for the rejection,
+// because a rollback would undo what the relay did about the rejection.
 constexpr const char* crashes_due = R"sql(
 create or replace function grader.is_due(who text, moment text) returns boolean language sql as $$
   select case who when 'shop' then moment = 'before' or (select count(*) from public.orders) >= {}
@@ -73,8 +75,9 @@ create or replace function grader.is_due(who text, moment text) returns boolean 
                   else true end $$;
 )sql";
 
-// Before the sink's first invoice, one commit takes longer than auto.commit.interval.ms. A client
-// that commits offsets in the background does so then. The crash after a delivery would cut it short.
+// Before the sink's first invoice, one database commit takes longer than auto.commit.interval.ms,
+// so a client that commits offsets in the background does so then. This delay waits for the sink's
+// first crash, which would cut it short.
 constexpr const char* slow_commit = R"sql(
 create sequence grader.slow_commits;
 create or replace function grader.delay(who text, step text) returns interval language sql as $$
@@ -84,7 +87,8 @@ create or replace function grader.delay(who text, step text) returns interval la
               else interval '0' end $$;
 )sql";
 
-// The first insert of that order's invoice fails. A sequence remembers that through the rollback.
+// This trigger fails the first insert of one order's invoice. It counts the attempts in a sequence,
+// because a rollback does not undo that.
 constexpr const char* database_error = R"sql(
 create sequence grader.failed_inserts;
 create function grader.fail_once() returns trigger language plpgsql security definer as $$
@@ -100,8 +104,9 @@ insert into grader.watched values
   ('deadlocks', $$select '{0}' as order_id from grader.failed_inserts where is_called$$);
 )sql";
 
-// Returns when the relay has selected its rows and waits to mark them, or after a second. If the
-// relay itself has locked the outbox, no order can be placed between those two statements.
+// This statement returns when the relay has selected its rows and waits to mark them, or after a
+// second. If the relay itself has locked the outbox, no order can come between its select and its
+// update.
 constexpr const char* await_marking = R"sql(
 do $$ begin
   set local lock_timeout = '200ms';
@@ -124,14 +129,16 @@ const std::string& order_after_late(const RunData& run, size_t places) {
   return others.at(others.size() - late_from_end + places);
 }
 
-// `row` is its number in outbox, if that was drawn earlier.
+// Returns the SQL that begins a transaction and inserts the order. `row` is the id for its row in
+// `outbox`; without it, the table's sequence gives the id.
 std::string begin_order(const std::string& order, const std::string& row = "") {
   return fmt::format("begin; insert into orders values ('{}', {}); insert into outbox {}'{}');",
                      id_of(order), amount_of(order),
                      row.empty() ? "(event) values (" : "(id, event) values (" + row + ", ", order);
 }
 
-// One deed commits the late order and the next one, which has the lowest number of all.
+// Returns the action that commits an order. The late order and the next one share one action, and
+// that next order gets the lowest id in `outbox`.
 action::RunSql commit_deed(const RunData& run, const std::string& order) {
   const std::string& next = second_late_order(run);
   return {
@@ -265,11 +272,13 @@ std::vector<Action> cue(const Model& model) {
   for (const std::string& order : other_orders(model.run)) {
     if (order == last_order(model.run)) {
       if (has_repeats && !has_first_invoice_crash(model)) {
-        break;  // or one batch could have the branch's event and its repeat
+        // Wait for that crash, or one batch could have both the branch's event and its repeat.
+        break;
       }
       deeds.emplace_back(action::CrashProgram{2, "it has published every order"});
-      // The relay's repeats follow their originals at once, so a sink's memory is enough for them.
-      // Behind a relay that never repeats an event, a sink need not recognize one.
+      // The relay's repeats follow their originals at once, so a sink could recognize them from
+      // memory. This repeat comes after a restart of the sink. It is left out if the relay never
+      // repeats an event.
       if (has_repeats) {
         deeds.emplace_back(action::SendList{".repeated", "events"});
       }

@@ -20,7 +20,7 @@
 namespace kraftlab::postgres {
 
 inline constexpr const char* events_topic = "events";
-inline constexpr int amount_max = 900;  // the database refuses orders above it
+inline constexpr int amount_max = 900;  // The database rejects an order with a larger amount.
 
 inline constexpr int shop_program = 1;
 inline constexpr int relay_program = 2;
@@ -32,10 +32,12 @@ using Orders = std::vector<std::string>;
 std::string id_of(const std::string& order);
 std::string with_single_spaces(const std::string& event);
 
-Orders accepted_orders(const RunData& run);  // of the shop
-Orders other_orders(const RunData& run);     // of the other program, as they are committed
+Orders accepted_orders(const RunData& run);  // The shop's orders, except those above amount_max.
+// The orders that the grader inserts itself, in the order of their commits.
+Orders other_orders(const RunData& run);
 const std::string& late_order(const RunData& run);
-const std::string& second_late_order(const RunData& run);  // committed just after it
+// The order that commits just after the late one.
+const std::string& second_late_order(const RunData& run);
 const std::string& last_order(const RunData& run);
 
 // The SQL that inserts the late order, and leaves its transaction uncommitted.

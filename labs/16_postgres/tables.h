@@ -1,4 +1,4 @@
-// Lab 16: what its rules ask about the database and the programs.
+// Lab 16: helpers with which the rules read the database's tables and the programs' crashes.
 #pragma once
 
 #include <algorithm>
@@ -14,7 +14,7 @@ inline bool has(const Orders& orders, const std::string& order) {
   return std::ranges::find(orders, order) != orders.end();
 }
 
-// The rows of `orders` or `invoices`.
+// Returns each row of the table `orders` or `invoices` as "ID AMOUNT".
 inline Orders orders_in(const TableSnapshot& table) {
   Orders orders;
   for (const auto& row : table.rows) {
@@ -23,7 +23,8 @@ inline Orders orders_in(const TableSnapshot& table) {
   return orders;
 }
 
-// The program's first crash before or after a commit that wrote this table; empty: it had none.
+// Describes the program's first crash before or after a commit that wrote this table. Empty if
+// there was no such crash.
 inline Message commit_crash_line(const Model& model, int program, const char* table,
                                  bool is_after) {
   for (const action::CrashAtCommit& crash : actions_of<action::CrashAtCommit>(model)) {
@@ -36,7 +37,8 @@ inline Message commit_crash_line(const Model& model, int program, const char* ta
   return {};
 }
 
-// How many transactions of that role wrote to one of the tables that the programs added; at most 3.
+// Returns the largest number of transactions in which that role wrote to one table that the learner
+// added. The count stops at 3.
 inline int commits_to_own_table(const Model& model, const std::string& role) {
   int most = 0;
   for (const auto& row : latest_table(model, "added_tables").rows) {
@@ -45,7 +47,7 @@ inline int commits_to_own_table(const Model& model, const std::string& role) {
   return most;
 }
 
-// Whether the program's last start ended by itself, without an error.
+// Whether a start of the program has exited by itself, with status 0.
 inline bool has_returned(const Model& model, int program) {
   return std::ranges::any_of(model.incarnations, [&](const Incarnation& one) {
     return one.program == program && one.is == ProgramState::Is::Ended && one.status == 0;

@@ -13,7 +13,8 @@
 namespace kraftlab::incident {
 namespace {
 
-// A count of the records by customer. It reads each partition in order, and no further than it must.
+// Counts the records by customer, as a program could. It reads each partition in order, and no
+// further than it must.
 class Tally {
  public:
   Tally(const RunData& run, bool counts_broken) {
@@ -25,7 +26,7 @@ class Tally {
     }
   }
 
-  // Counts on until nobody has more records than this customer. False: that never happens.
+  // Reads on until nobody has more records than this customer. Returns false if that never happens.
   bool advance_to_lead_of(const std::string& customer) {
     std::deque<std::string>& unread = unread_[partitions_.at(customer)];
     for (; records_[customer] < most_ && !unread.empty(); unread.pop_front()) {
@@ -41,8 +42,8 @@ class Tally {
   int64_t most_ = 1;
 };
 
-// A service may report while it counts, with or without the records that have no number. This is the
-// first report that no such count explains; null: none. Only one connection's reports have an order.
+// Returns the first report that no count of the input explains, or null. A service may report while
+// it counts, with or without the broken records. Only the reports of one connection have an order.
 const Record* first_guess(const Model& model, const std::vector<Record>& reports) {
   auto unexplained = reports.begin();
   for (const bool counts_broken : {false, true}) {

@@ -13,7 +13,8 @@
 namespace kraftlab::incident {
 namespace {
 
-// Each input is of a new customer, who has no total that a restart could lose.
+// Adds the error probe's inputs. Each has a new customer, who has no total that a restart could
+// lose.
 void add_probe_rounds(WordMaker& make, RunData& data) {
   for (const int megabytes : {10, 20, 30, 40}) {
     const Use use{.customer = new_customer(make, 0)};
@@ -63,7 +64,8 @@ RunData make_data(uint64_t seed) {
   WordMaker make(seed);
   RunData data{.lab = "17", .seed = seed, .lab_version = 7};
   Usage usage = draw_usage(make);
-  // This customer never leads a count, in whatever order the partitions are read.
+  // The last record has a new customer, who never has the highest count, in whatever order a
+  // program reads the partitions.
   usage.lines.back() =
       new_customer(make, partition_of(usage.busiest_customer, partition_count)) + ":used 1 MB";
   data.lists["usage"] = std::move(usage.lines);

@@ -23,7 +23,7 @@ struct Use {
   int32_t partition = 0;
   int64_t offset = 0;
   int64_t megabytes = 0;
-  int64_t total = 0;  // of the customer, with this record
+  int64_t total = 0;  // The customer's megabytes so far, including this record.
 
   bool is_broken() const { return value == broken_value; }
   std::string bill_of(int64_t amount) const;
@@ -31,8 +31,8 @@ struct Use {
 };
 
 struct Usage {
-  std::vector<std::string> lines;  // "kafumib:used 7 MB"
-  std::string busiest_customer;    // the customer with the most lines
+  std::vector<std::string> lines;  // Each line is a record, such as "kafumib:used 7 MB".
+  std::string busiest_customer;    // The customer with the most lines.
 };
 Usage draw_usage(WordMaker& make);
 
