@@ -1,5 +1,5 @@
-// One answer of the learner's broker while the referee checks it. The first objection stands, and
-// later ones change nothing.
+// Answer: one response of the learner's broker, while the referee checks it. An objection is the
+// finding that the response is wrong. Only the first objection is kept.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,8 @@ struct Request {
   ApiKey key = ApiKey::ApiVersions;
   int16_t version = 0;
   int32_t correlation_id = 0;
-  bool is_known = false;  // it has the lab's version, and `body` has its fields
+  // Whether the lab has this API in this version. Only then is `body` filled.
+  bool is_known = false;
   Field body = {};
   std::string fault = {};
 };
@@ -37,13 +38,15 @@ struct Partition {
   auto operator<=>(const Partition&) const = default;
 };
 
-// In these messages a topic is its name and then its partitions, and a partition begins with its index.
+// Visits each partition in an array of topics. In all of the lab's messages, a topic has its name
+// and then its partitions, and a partition begins with its index.
 using PartitionVisitor = std::function<void(const Partition&, const Field& partition)>;
 void for_each_partition(const Field& topics, const PartitionVisitor& visit);
 
 class Answer {
  public:
-  // `bytes` begin with the size. Without `has_layout`, only the header is read.
+  // `bytes` is the whole frame, including its size. Unless `has_layout`, only the header is
+  // decoded.
   Answer(const Request& request, std::string bytes, int64_t time_us, bool has_layout);
 
   const Request& request() const { return request_; }
@@ -52,29 +55,32 @@ class Answer {
   const Fields& fields() const { return fields_; }
   const std::optional<Finding>& objection() const { return objection_; }
 
-  // These return whether the answer is still without an objection. An empty advice is the usual one.
+  // These checks return whether the response is still without an objection. For an empty `advice`,
+  // the referee gives its general advice.
   bool expect_layout();
   bool expect(const Field& field, int64_t wanted, const Message& advice = {});
   bool expect(const Field& field, ErrorCode wanted, const Message& advice = {});
   bool expect_text(const Field& field, const std::string& wanted, const Message& advice = {});
-  // `wanted` completes "should be".
+  // Objects to a field's value. `wanted` describes a correct value, as in "0 or higher".
   bool reject(const Field& field, const Message& wanted, const Message& advice = {});
-  // For what is wrong with more than a value. `field` gets the mark.
+  // Objects with sentences of the caller's own. The hex dump marks `field`.
   bool object(const Field& field, const Message& expected, const Message& saw,
               const Message& advice);
-  // For batches inside a field, which get a dump of their own.
+  // Objects with a complete finding, such as one that has the hex dump of a record batch.
   bool object(Finding finding);
 
-  // The element whose field `key` has this value; null, and an objection, if there is none.
+  // Returns the array's element whose field `key` has this value. Without one, it objects and
+  // returns null.
   const Field* element(const Field& array, std::string_view key, const std::string& text);
   const Field* element(const Field& array, std::string_view key, int64_t number);
 
-  // Visits each partition of the request with its own in the answer, which may have no others.
+  // Visits each partition of the request together with the same partition of the response. Objects
+  // if the response has other partitions than the request.
   void match_partitions(
       const Field& asked, const Field& answered,
       const std::function<void(const Partition&, const Field& asked, const Field& got)>& visit);
 
-  // "frame 12 (Fetch)"
+  // Names the request, as in "frame 12 (Fetch)".
   Message name() const;
   Message dump(const Field& wrong, const Message& remark) const;
 
@@ -88,7 +94,8 @@ class Answer {
   std::string bytes_;
   int64_t time_us_;
   Fields fields_;
-  std::string place_;  // the partition that is being checked
+  // The partition that match_partitions() is visiting, for the texts of objections.
+  std::string place_;
   std::optional<Finding> objection_;
 };
 

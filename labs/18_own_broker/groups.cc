@@ -10,14 +10,14 @@ namespace {
 
 // How long a broker may take to notice what another connection or its clock has told it.
 constexpr int64_t notice_us = 3'000'000;
-// By how much a request may overtake that of another connection.
+// A request may overtake an earlier request on another connection by this much.
 constexpr int64_t overtaking_us = 150'000;
 
 const std::string& member_id_in(const Request& request) {
   return request.body["member_id"].text;
 }
 
-// OffsetCommit has a longer name for it.
+// Reads the generation by its position, because OffsetCommit has another name for that field.
 int64_t generation_in(const Request& request) {
   return request.body.parts.at(1).number;
 }
@@ -149,7 +149,7 @@ bool Groups::check_membership(Answer& answer, Group& group, const Field& error) 
   return true;
 }
 
-// With the first answer of a rebalance.
+// Starts a new generation. It is called for the first JoinGroup response of a rebalance.
 void Groups::begin_generation(Answer& answer, Group& group) {
   const Field& generation = answer["generation_id"];
   for (const auto& [id, member] : std::map(group.members)) {
@@ -326,7 +326,8 @@ void Groups::check_heartbeat(Answer& answer) {
   }
   member.asked_us = answer.request().time_us;
   member.answered_us = answer.time_us();
-  for (Member& other : group.members | std::views::values) {  // it has read what came well before
+  // By now the broker has read each request that came well before this heartbeat.
+  for (Member& other : group.members | std::views::values) {
     other.is_held |= other.waits_since_us != 0 &&
                      other.waits_since_us + overtaking_us < answer.request().time_us &&
                      answer.time_us() < other.asked_us + other.session_us;
@@ -336,7 +337,8 @@ void Groups::check_heartbeat(Answer& answer) {
 void Groups::check_leave(Answer& answer) {
   Group& group = group_of(answer);
   const std::string& id = member_id_in(answer.request());
-  const bool has_left_already = group.former_ids.contains(id);  // a rebalance may end first
+  // The end of a rebalance may have removed the member before this response.
+  const bool has_left_already = group.former_ids.contains(id);
   if (!has_left_already && check_membership(answer, group, answer["error_code"])) {
     answer.expect(answer["error_code"], ErrorCode::None);
     group.remove(id);
@@ -388,7 +390,7 @@ void Groups::check_offset_fetch(Answer& answer) const {
                     : msg("frame {} is the last accepted commit of this group for this partition",
                           Frame{frame});
           } else if (commit.offset == got["committed_offset"].number) {
-            return;  // it was on its way
+            return;  // This commit was still in flight, so the broker may already return it.
           }
         }
         answer.expect(got["committed_offset"], wanted, advice);

@@ -1,7 +1,9 @@
-// The groups and committed offsets that a correct broker has, and the checks of their answers.
+// Groups: the groups and committed offsets that a correct broker has, and the checks of the
+// responses about them.
 //
-// The broker may handle requests of different connections in either order, and it has its own clock.
-// So a change is allowed from its earliest possible moment on, and demanded only well after its latest.
+// The broker may handle requests of different connections in either order, and it has its own
+// clock. So a change is allowed from its earliest possible moment on, and demanded only well after
+// its latest.
 #pragma once
 
 #include <cstdint>
@@ -27,34 +29,39 @@ class Groups {
   void check_commit(Answer& answer);
   void check_offset_fetch(Answer& answer) const;
 
-  // Whether a JoinGroup or a SyncGroup still lacks another member's request.
+  // Whether the broker may still hold this JoinGroup or SyncGroup, because it needs another
+  // member's request.
   bool may_wait(const Request& request, int64_t now_us) const;
 
   struct Stable {
     int32_t generation = 0;
     std::vector<std::string> members;
   };
-  // If each member has its assignment, has sent a heartbeat since, and no rebalance has begun.
+  // Returns the group's state if each member has sent a heartbeat in this generation, and no
+  // rebalance has begun.
   std::optional<Stable> stable(const std::string& group) const;
 
-  // What the last successful JoinGroup on a connection was told.
+  // The content of the last successful JoinGroup response on a connection.
   struct Joined {
     int32_t generation = 0;
     std::string member = {};
     bool is_leader = false;
   };
   Joined joined_on(uint64_t connection) const;
-  // A member has been told so, and not all have joined again.
+  // Whether a heartbeat has got REBALANCE_IN_PROGRESS, and not all members have joined again.
   bool is_rebalancing(const std::string& group) const;
 
  private:
   struct Member {
     int64_t session_us = 0;
-    int64_t asked_us = 0;  // its last request that counts as a sign of life
+    // The earliest time at which the broker can have renewed the member's session.
+    int64_t asked_us = 0;
     int64_t answered_us = 0;
     Field protocols = {};
-    int64_t waits_since_us = 0;  // its JoinGroup or SyncGroup; 0: it has sent none
-    bool is_held = false;        // the broker had that request before the session was over
+    // When the member sent the JoinGroup or SyncGroup that still waits. It is 0 if none does.
+    int64_t waits_since_us = 0;
+    // Whether the broker got that waiting request in time, so that the session cannot expire.
+    bool is_held = false;
     bool is_leaving = false;
     bool is_syncing = false;
     bool has_heartbeat = false;
@@ -65,13 +72,17 @@ class Groups {
     std::string protocol;
     std::map<std::string, Member> members;
     std::set<std::string> former_ids;
-    std::map<uint64_t, Request> joins;            // that have no answer yet, by frame
-    std::set<uint64_t> joins_of_generation;       // those that this generation may include
-    std::optional<std::set<std::string>> listed;  // the members in the leader's answer
+    std::map<uint64_t, Request> joins;  // The JoinGroup requests without a response, by frame.
+    // The frames of the waiting JoinGroup requests that the current generation may include.
+    std::set<uint64_t> joins_of_generation;
+    // The member ids in the leader's JoinGroup response.
+    std::optional<std::set<std::string>> listed;
     std::optional<std::map<std::string, std::string>> assignments;
-    std::optional<Request> cause;  // the JoinGroup or LeaveGroup that began a rebalance
-    int64_t told_us = 0;           // when a member first heard of that one; 0: none has
-    int64_t released_us = 0;       // of the last request that ended the others' wait
+    std::optional<Request> cause;  // The request that began the pending rebalance.
+    // When a heartbeat first got REBALANCE_IN_PROGRESS in this rebalance. It is 0 until then.
+    int64_t told_us = 0;
+    // The time of the last request that the members' JoinGroup or SyncGroup had to wait for.
+    int64_t released_us = 0;
 
     const Request* join_of(const std::string& id) const;
     bool may_have_expired(const std::string& id, int64_t now_us) const;
@@ -80,7 +91,8 @@ class Groups {
   };
   struct Commit {
     int64_t offset = -1;
-    uint64_t answered_at = UINT64_MAX;  // the last frame before its answer
+    // The number of the last request that arrived before the response to this commit.
+    uint64_t answered_at = UINT64_MAX;
   };
   using OffsetKey = std::pair<std::string, Partition>;
 
@@ -91,8 +103,9 @@ class Groups {
   static void check_rebalance_is_told(Answer& answer, const Group& group);
 
   std::map<std::string, Group> groups_;
-  std::map<OffsetKey, std::map<uint64_t, Commit>> commits_;  // by frame; without the rejected
-  std::map<uint64_t, Joined> joined_;                        // by connection
+  // The commits for each group and partition, by frame. Rejected commits are removed.
+  std::map<OffsetKey, std::map<uint64_t, Commit>> commits_;
+  std::map<uint64_t, Joined> joined_;  // The key is the connection's number.
   uint64_t last_frame_ = 0;
   uint64_t last_frame_before_restart_ = 0;
 };

@@ -24,7 +24,9 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds turn{5};
 constexpr std::chrono::seconds step_limit{30};
-constexpr milliseconds last_words{300};  // for a stack trace, and for the exit status after a crash
+// After an objection, the broker gets this long to print a stack trace, and to exit if it has
+// crashed.
+constexpr milliseconds last_words{300};
 constexpr size_t log_bytes_max = 32 << 10;
 constexpr const char* files_folder = "broker-files";
 
@@ -66,7 +68,8 @@ void Harness::begin() {
   }
   port_ = *port;
   note({Note::Kind::Port, port_});
-  std::error_code error;  // the broker's own writes will tell
+  // If the folder cannot be created, the broker's own writes fail and report it.
+  std::error_code error;
   fs::create_directories(folder_ / files_folder, error);
   program_.environment.erase("BOOTSTRAP");
   program_.environment["PORT"] = std::to_string(broker_port_);
@@ -93,7 +96,8 @@ Result<RunEnd> Harness::finish() {
   return end;
 }
 
-// Programs writes its events into the evidence itself, so the referee is told the same here.
+// Tells the referee if the broker has ended. `programs_` writes that event into the evidence
+// directly, so the referee would not see it otherwise.
 void Harness::watch_broker() {
   const auto runs = programs_.any_runs();
   if (!runs) {
@@ -131,7 +135,8 @@ void Harness::kill_broker() {
   keep(programs_.kill(programs_.members().size() - 1));
   watch_broker();
   recorder_.close_all();
-  // `run` may have ended before the server that it started.
+  // Wait until the port is closed, because the script `run` may end before the server that it
+  // started.
   const auto deadline = Clock::now() + std::chrono::seconds(answer_limit_s);
   while (recorder_.broker_listens() && Clock::now() < deadline) {
     std::this_thread::sleep_for(turn);
@@ -154,7 +159,7 @@ void Harness::read_log(const Partition& partition) {
 }
 
 void Harness::append_to_log(const Partition& partition, const std::string& bytes) {
-  read_log(partition);  // so it is a regular file
+  read_log(partition);  // After this, the run is over unless the log is a correct, regular file.
   if (!is_over()) {
     keep(write_run_file(log_of(partition), bytes, true));
     note({Note::Kind::TornBatch, std::ssize(bytes), partition.name()});
@@ -166,7 +171,7 @@ Kcat* Harness::start_kcat(const std::string& name, const std::string& arguments,
   if (is_over()) {
     return nullptr;
   }
-  // -E: a closed connection is no reason to end.
+  // With -E, kcat does not exit when a connection closes.
   Command command{.arguments = split_at(' ', fmt::format("/usr/bin/env kcat -E -b "
                                                          "127.0.0.1:{} -X client.id={} {}",
                                                          port_, name, arguments)),

@@ -15,7 +15,7 @@
 namespace kraftlab::own_broker {
 
 struct Kcat {
-  std::string name;  // its client id
+  std::string name;  // The client id of this kcat.
   Process process;
 };
 
@@ -36,20 +36,23 @@ class Harness {
   void read_log(const Partition& partition);
   void append_to_log(const Partition& partition, const std::string& bytes);
 
-  // `arguments` are separated by blanks. A producer sends the lines of `input`. Null if the run is over.
+  // Starts kcat with `arguments`, which are separated by spaces. A producer sends the lines of
+  // `input`. Returns null if the run is over.
   Kcat* start_kcat(const std::string& name, const std::string& arguments,
                    const std::string& input = "");
-  // Waits for its end, which must be a success unless the signal is SIGKILL. 0: no signal.
+  // Sends kcat the signal unless that is 0, and waits until it exits. Only after SIGKILL may it
+  // fail.
   void end_kcat(Kcat* kcat, int signal = 0);
   void run_kcat(const std::string& name, const std::string& arguments,
                 const std::string& input = "");
 
-  // Sends the grader's own requests on a new connection, and waits for their answers.
+  // Sends the grader's own requests on a new connection, and waits for each response.
   void ask(const std::vector<std::string>& requests);
-  // The same in steps, on a connection from recorder().open().
+  // These are the two halves of ask(), for a connection from recorder().open().
   void post(uint64_t connection, const std::string& request);
   void await_answers(uint64_t connection);
-  // `what` is for the evidence, if the wait is in vain.
+  // Runs the recorder until `is_done`. If that takes too long, the evidence records `what` as the
+  // reason.
   void wait_for(const std::string& what, const std::function<bool()>& is_done);
   void pause(std::chrono::milliseconds time);
 

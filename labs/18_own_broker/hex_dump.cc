@@ -16,7 +16,8 @@ constexpr size_t row_bytes = 8;
 constexpr size_t rows_before = 11;
 constexpr size_t rows_after = 3;
 
-// Of a long field, the eight bytes from `from` on.
+// Returns up to eight bytes of the field as hex, beginning at `from`. An ellipsis shows that more
+// follow.
 std::string row_hex(std::string_view bytes, const Field& field, size_t from) {
   const size_t end = field.at + field.size;
   return to_hex(bytes.substr(from, std::min(row_bytes, end - from))) +

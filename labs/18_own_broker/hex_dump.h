@@ -1,4 +1,5 @@
-// Bytes beside their fields, as the stages' texts have them, with a mark under the wrong one.
+// Hex dumps that show bytes beside their fields, as the stages' texts do, with a mark under the
+// wrong field.
 #pragma once
 
 #include <string>
@@ -9,13 +10,14 @@
 
 namespace kraftlab::own_broker {
 
-std::string to_hex(std::string_view bytes);  // "00 1f"
+std::string to_hex(std::string_view bytes);  // The result looks like "00 1f".
 std::string from_hex(std::string_view text);
 
-// A field's value as a sentence can hold it.
+// Describes a field's value for use in a sentence, as in "null" or "3 elements".
 Message value_of(const Field& field);
 
-// The rows around the field that has the byte at `wrong_at`. Behind the last byte, that is the last field.
+// Dumps the rows around the field that has the byte at `wrong_at`, and marks that field. If
+// `wrong_at` is past the end, the last field is marked.
 Message hex_dump(const Message& heading, std::string_view bytes, const Field& all, size_t wrong_at,
                  const Message& remark);
 

@@ -20,7 +20,8 @@ Message unknown_partition_advice() {
   return msg("this topic or partition is not in TOPICS; do not create it");
 }
 
-// The first byte of `got` that is wrong, or npos. A broker may set the leader epoch of a batch.
+// Returns the position of the first wrong byte in `got`, or npos. A batch's leader epoch is not
+// compared, because a broker may set it.
 size_t first_difference(std::string_view got, std::string_view wanted) {
   size_t batch_at = 0;
   size_t next_at = 0;
@@ -42,7 +43,7 @@ size_t first_difference(std::string_view got, std::string_view wanted) {
   return std::string_view::npos;
 }
 
-// Where batches differ from the right ones, at the byte `at`.
+// Describes the first byte in which the broker's batches differ from the correct ones.
 struct Difference {
   Message saw;
   Message dump;
@@ -233,7 +234,8 @@ void Logs::check_records(Answer& answer, const Partition& partition, const Field
   std::string wanted;
   size_t first_size = 0;
   const auto limit = static_cast<size_t>(asked["partition_max_bytes"].number);
-  size_t fitting_size = 0;  // of the batches below the answer's high_watermark
+  // The size of the batches that are below the response's high_watermark and fit into `limit`.
+  size_t fitting_size = 0;
   for (const Batch& one : logs_.at(partition).batches) {
     if (one.base_offset + one.count > offset) {
       first_size = wanted.empty() ? one.bytes.size() : first_size;

@@ -13,13 +13,14 @@
 
 namespace kraftlab::own_broker {
 
-using Topics = std::map<std::string, int64_t>;  // each with its number of partitions
+using Topics = std::map<std::string, int64_t>;  // Maps a topic's name to its number of partitions.
 
 class Logs {
  public:
   explicit Logs(const Topics& topics);
 
-  // A Produce counts from its request on: only one connection at a time writes to a partition.
+  // Notes a request. A Produce is appended at once, because only one connection at a time writes to
+  // a partition.
   void take_request(const Request& request);
   void note_restart();
   void note_torn_batch(const std::string& partition);
@@ -37,7 +38,7 @@ class Logs {
 
  private:
   struct Batch {
-    std::string bytes;  // with its base offset
+    std::string bytes;  // The whole batch, with the base offset that it must get.
     int64_t base_offset = 0;
     int64_t count = 0;
     int64_t producer_id = -1;
@@ -52,12 +53,13 @@ class Logs {
     int64_t end_at_restart = 0;
     bool was_torn = false;
   };
-  struct Append {  // what a Produce must be told about one partition
+  struct Append {  // The correct response to one partition of a Produce.
     ErrorCode error = ErrorCode::None;
     int64_t base_offset = -1;
     Message advice = {};
   };
-  using Place = std::pair<uint64_t, Partition>;  // in a frame
+  // A request's frame number, and one of its partitions.
+  using Place = std::pair<uint64_t, Partition>;
 
   static Append append(Log& log, Batch batch);
   static Message offset_advice(const Log& log);
@@ -66,7 +68,9 @@ class Logs {
 
   std::map<Partition, Log> logs_;
   std::map<Place, Append> appends_;
-  std::map<Place, int64_t> ends_when_asked_;  // a Produce may be on its way beside a Fetch
+  // The acknowledged end of each log when a Fetch arrived. It is the lowest correct high watermark,
+  // because a Produce may be in flight at the same time.
+  std::map<Place, int64_t> ends_when_asked_;
   std::map<int64_t, Frame> producer_ids_;
   int64_t last_producer_id_ = -1;
   bool has_restarted_ = false;

@@ -9,9 +9,12 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr milliseconds head_start{50};  // of a request that should be waiting when the next comes
+// The pause after a request that should already be waiting in the broker when the next request
+// comes.
+constexpr milliseconds head_start{50};
 
-// It keeps one connection, because only stage 12 says that a closed one removes no member.
+// A group member that the grader plays. It keeps one connection open, because the learner is told
+// only in stage 12 that a closed connection removes no member.
 class Puppet {
  public:
   Puppet(Harness& harness, Requests& requests, std::string group, int32_t session_ms = 30'000)
@@ -46,7 +49,7 @@ class Puppet {
     end_join();
     sync({is_.member});
   }
-  // After the other's JoinGroup. Returns the leader, and then the follower.
+  // Joins while the JoinGroup of `other` is waiting. Returns the leader, and then the follower.
   std::pair<Puppet&, Puppet&> join_with(Puppet& other) {
     begin_join();
     end_join();
@@ -64,7 +67,8 @@ class Puppet {
     harness_.recorder().close(std::exchange(connection_, harness_.recorder().open()));
   }
 
-  // The referee objects before the last of these heartbeats.
+  // Sends heartbeats until one gets REBALANCE_IN_PROGRESS. If none does, the referee objects before
+  // the loop ends.
   void hear_of_rebalance() {
     for (int left = 80; left > 0 && !harness_.referee().groups().is_rebalancing(is_.group);
          --left) {
@@ -131,34 +135,35 @@ void play_rebalances(Harness& harness, Requests& requests, const std::string& gr
     leader.sync({leader.is().member, follower.is().member});
     follower.await();
   }
-  {  // the leader's list lacks a member
+  {  // The leader's assignments leave out a member.
     auto [leader, follower] = rejoin(older, newer);
     leader.sync({leader.is().member});
     follower.sync({});
   }
   Puppet third(harness, requests, group + "-d");
   auto [gone, left] = rejoin(older, newer);
-  left.begin_sync();  // a rebalance ends its wait
+  left.begin_sync();  // The next rebalance must end the wait of this SyncGroup.
   gone.begin_join();
   left.await();
-  gone.leave();  // while its JoinGroup waits
+  gone.leave();  // The member leaves while its own JoinGroup waits.
   gone.await();
   third.begin_join();
   harness.pause(head_start);
-  left.leave();  // that ends the wait
+  left.leave();  // This must end the wait of the third member's JoinGroup.
   third.end_join();
   third.sync({third.is().member});
   Puppet fourth(harness, requests, group + "-d");
   auto [leader, follower] = rejoin(fourth, third);
   follower.begin_sync();
-  follower.leave();  // while its SyncGroup waits
+  follower.leave();  // The member leaves while its own SyncGroup waits.
   follower.await();
   leader.leave();
 }
 
 void play_waits_beyond_a_session(Harness& harness, Requests& requests, const std::string& group) {
   constexpr int32_t session_ms = 700;
-  constexpr milliseconds next_check{150};  // of the sessions
+  // Within this time, a broker has looked for expired sessions again.
+  constexpr milliseconds next_check{150};
   Puppet older(harness, requests, group + "-e", session_ms);
   Puppet newer(harness, requests, group + "-e", session_ms);
   older.join_alone();
@@ -175,7 +180,7 @@ void play_waits_beyond_a_session(Harness& harness, Requests& requests, const std
   follower.begin_join();
   leader.outlast_a_session();
   leader.join_with(follower);
-  follower.begin_join();  // the other one is silent from now on
+  follower.begin_join();  // From now on the leader is silent, so its session must expire.
   follower.end_join();
   follower.leave();
 }

@@ -10,7 +10,7 @@
 namespace kraftlab::own_broker {
 
 void play_two_groups(Harness& harness, Requests& requests, const std::string& group);
-// A member commits to `partition` during a rebalance.
+// Plays rebalances in several orders. In one of them, a member commits an offset for `partition`.
 void play_rebalances(Harness& harness, Requests& requests, const std::string& group,
                      const Partition& partition);
 void play_waits_beyond_a_session(Harness& harness, Requests& requests, const std::string& group);

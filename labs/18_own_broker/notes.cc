@@ -12,7 +12,8 @@
 namespace kraftlab::own_broker {
 namespace {
 
-// By Note::Kind. A text is BEFORE NUMBER AFTER NAME, and then the bytes.
+// The evidence's format for each Note::Kind: `before`, the number, `after`, the name, and then the
+// bytes. Stored runs have these words, so they must not change.
 struct Wording {
   std::string_view before;
   std::string_view after;

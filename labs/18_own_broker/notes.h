@@ -1,5 +1,5 @@
-// What the grader writes into the evidence besides frames: deeds, each a sentence with a first word
-// of its own. The harness writes them, and the referee reads them back.
+// Note: an event that the harness writes into the evidence as a line of text, between the frames.
+// The referee reads the notes back.
 #pragma once
 
 #include <cstdint>
@@ -11,19 +11,19 @@ namespace kraftlab::own_broker {
 
 inline constexpr int stage_count = 15;
 
-// Why the recorder has no whole answer.
+// The reason why the recorder got no complete response to a request.
 enum class Breakdown : uint8_t { Refused, Closed, Late, BadSize, Surplus };
 
 struct Note {
   enum class Kind : uint8_t {
-    Port,   // number: the advertised port
-    Stage,  // number: the stage that begins
-    Done,   // after the last stage
+    Port,   // `number` is the advertised port.
+    Stage,  // `number` is the stage that begins.
+    Done,   // The last stage is over.
     NoListener,
-    NoAnswer,   // number: the frame; name: the breakdown; bytes: what came instead
-    File,       // number: its size, or -1 if it is missing; name: its partition; bytes
-    TornBatch,  // number: how many bytes the grader added; name: the partition
-    Stuck,      // name: what the grader waited for in vain
+    NoAnswer,  // `number` is the frame, `name` is the Breakdown, and `bytes` came instead.
+    File,  // `bytes` is the log of partition `name`. `number` is its size, or -1 if it is missing.
+    TornBatch,  // The grader has appended `number` bytes to the log of partition `name`.
+    Stuck,      // `name` says what the grader waited for in vain.
   };
 
   Kind kind;

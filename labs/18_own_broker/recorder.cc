@@ -22,7 +22,8 @@ namespace {
 using kafka::frame_size_bytes;
 using kafka::evidence::Type;
 
-constexpr int64_t answer_bytes_max = 1 << 20;  // a run has a few kilobytes of records
+// No correct response in this lab is nearly so large.
+constexpr int64_t answer_bytes_max = 1 << 20;
 constexpr size_t noted_bytes_max = 2048;
 constexpr std::chrono::milliseconds piece_gap{1};
 
@@ -39,7 +40,7 @@ void send_at_once(const Descriptor& socket) {
   ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
 }
 
-// A failure shows when the socket is read.
+// Begins to connect. A failure shows later, when the socket is read.
 Descriptor connect_to(uint16_t port) {
   Descriptor socket = new_socket();
   send_at_once(socket);
@@ -62,7 +63,8 @@ std::optional<Breakdown> receive(const Descriptor& socket, std::string& bytes) {
   return count < 0 && errno == ECONNREFUSED ? Breakdown::Refused : Breakdown::Closed;
 }
 
-// Removes what was sent. A broken connection shows when it is read.
+// Sends as much of `bytes` as it can, and removes that part. A broken connection shows when it is
+// read.
 void transmit(const Descriptor& socket, std::string& bytes) {
   const ssize_t count = ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
   if (count >= 0 || errno != EAGAIN) {
@@ -70,7 +72,8 @@ void transmit(const Descriptor& socket, std::string& bytes) {
   }
 }
 
-// With its size; 0 while a part of it is missing.
+// Returns the length of the first frame, including its size field, or 0 while that frame is
+// incomplete.
 size_t whole_frame_in(std::string_view bytes) {
   if (bytes.size() < frame_size_bytes) {
     return 0;
@@ -86,7 +89,7 @@ Recorder::Recorder(uint16_t broker_port, uint64_t seed, const Referee& referee, 
 
 Result<uint16_t> Recorder::listen() {
   sockaddr_in address{};
-  do {  // the broker's port is still free
+  do {  // The broker does not listen yet, so try again if the kernel picks the broker's port.
     listener_ = new_socket();
     address = loopback(0);
     socklen_t size = sizeof address;
@@ -193,7 +196,7 @@ void Recorder::forward_request(Link& link) {
     const auto frame =
         kafka::decode_request_frame(kafka::bytes_of(request).subspan(frame_size_bytes));
     if (!frame) {
-      link.is_over = true;  // as a broker does
+      link.is_over = true;  // A broker also closes the connection after a malformed request.
       return;
     }
     const auto key = static_cast<ApiKey>(frame->header.api_key);
@@ -282,7 +285,8 @@ void Recorder::advance(Link& link) {
     transmit(link.client, link.to_client);
   }
   check_silence(link);
-  // The referee must learn what became of each request that changes something.
+  // After the client has left, the link stays open until each request but a Fetch has its response.
+  // The referee must learn the outcome of each request that changes something.
   const bool has_more = whole_frame_in(link.from_client) > 0 && !link.treatment;
   link.is_over |=
       link.has_client_left && !has_more && std::ranges::all_of(link.awaited, &Awaited::is_fetch);

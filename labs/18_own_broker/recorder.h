@@ -24,15 +24,18 @@
 
 namespace kraftlab::own_broker {
 
-// What the recorder does to one of kcat's requests.
+// The faults that the recorder applies to one of kcat's requests.
 struct Treatment {
   std::chrono::milliseconds delay{0};
-  bool loses_answer = false;  // and closes the connection; later requests on it never arrive
+  // Whether to drop the response and close the connection. Later requests on it never reach the
+  // broker.
+  bool loses_answer = false;
 };
 
 class Recorder {
  public:
-  using Write = std::function<void(kafka::evidence::Entry)>;  // which also tells the referee
+  // A function that writes an entry into the evidence, and passes it to the referee.
+  using Write = std::function<void(kafka::evidence::Entry)>;
   using Treat = std::function<Treatment(ApiKey key, const Field& body)>;
 
   Recorder(uint16_t broker_port, uint64_t seed, const Referee& referee, Write write);
@@ -40,16 +43,17 @@ class Recorder {
   Result<uint16_t> listen();
   bool broker_listens() const;
   void set_treatment(Treat treat) { treat_ = std::move(treat); }
-  // While it is false, a client that connects waits.
+  // While the recorder does not accept connections, a client that connects has to wait.
   void set_accepting(bool is_accepting) { is_accepting_ = is_accepting; }
   void run_once(std::chrono::milliseconds wait);
 
-  // A connection of the grader's own. `announce` records a request, and `send` sends any bytes.
+  // These serve the grader's own connections. `announce` records a request, and `send` sends any
+  // bytes.
   uint64_t open();
   void announce(uint64_t connection, std::string_view request, const char* fault = nullptr);
   void send(uint64_t connection, std::string bytes);
   void close(uint64_t connection);
-  void reset(uint64_t connection);  // closes it with RST
+  void reset(uint64_t connection);  // Closes the connection with a TCP reset.
   void close_all();
 
   bool is_waiting(uint64_t connection) const;
@@ -68,16 +72,17 @@ class Recorder {
   };
   struct Link {
     uint64_t id = 0;
-    Descriptor client{};  // -1: the grader's own, or the client has left
+    // It is -1 for the grader's own connections, and after the client has left.
+    Descriptor client{};
     Descriptor broker{};
     bool has_client_left = false;
-    std::optional<Breakdown> end;  // the broker's side has ended
+    std::optional<Breakdown> end;  // How the connection to the broker has ended, if it has.
     bool is_over = false;
     std::string from_client;
     std::string to_client;
     std::string from_broker;
-    std::deque<std::string> to_broker;   // one piece a turn
-    std::optional<Treatment> treatment;  // of the next request in from_client
+    std::deque<std::string> to_broker;   // The pieces to send. Each run_once() sends at most one.
+    std::optional<Treatment> treatment;  // The treatment of the next request in from_client.
     Clock::time_point release_at;
     std::deque<Awaited> awaited;
     Clock::time_point awaited_since;

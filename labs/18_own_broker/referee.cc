@@ -32,7 +32,9 @@ void check_api_versions(Answer& answer) {
   const bool is_known = answer.request().is_known;
   const std::vector<Field>& fields = answer.fields().all.parts;
   if (!is_known &&
-      fields.size() > 2) {  // before the layout, which may be that of the other version
+      // Check the error before the layout, because a wrong response may have the layout of the
+      // requested version.
+      fields.size() > 2) {
     answer.expect(answer["error_code"], ErrorCode::UnsupportedVersion,
                   msg("the request has the api_version {}, and your broker has only version 0. "
                       "Without this error, the client misreads your answer",
@@ -171,7 +173,7 @@ bool Referee::has_layout(const Request& request) const {
 void Referee::take_request(const evidence::Entry& entry) {
   const auto frame = kafka::decode_request_frame(kafka::bytes_of(entry.frame));
   if (!frame) {
-    return;  // it has no number in the history either
+    return;  // A malformed request gets no frame number, here or in the history.
   }
   Request request{.frame = {requests_.size() + 1},
                   .connection = entry.connection,
@@ -284,7 +286,8 @@ void Referee::check(Answer& answer) {
   }
 }
 
-// The recorder passes on no wrong answer, so kcat never dials another address.
+// The address must be the recorder's. The recorder passes on no wrong response, so kcat never
+// connects to another address.
 void Referee::check_address(Answer& answer, const Field& broker) const {
   answer.expect(broker["node_id"], node_id);
   answer.expect_text(broker["host"], "127.0.0.1");

@@ -18,27 +18,28 @@ namespace kraftlab::own_broker {
 inline constexpr int listen_limit_s = 30;
 inline constexpr int answer_limit_s = 5;
 
-// The texts of the recorder's faults.
+// The evidence names the recorder's faults with these texts.
 inline constexpr const char* split_fault = "split the request";
 inline constexpr const char* glue_fault = "glue the requests";
 inline constexpr const char* lose_fault = "lose Produce";
 
 Topics topics_of(const RunData& data);
-std::string stage_text(int stage);  // "stages/04_produce.md"
+std::string stage_text(int stage);  // Returns a path such as "stages/04_produce.md".
 bool is_answered(const Request& request);
-// It has an API or a version that the broker lacks, or records that are no whole batch.
+// Whether the broker must close the connection: the request has an API or a version that the broker
+// lacks, or records that are not one whole batch.
 bool must_close(const Request& request);
 
 class Referee {
  public:
   explicit Referee(const RunData& data) : topics_(topics_of(data)), logs_(topics_) {}
 
-  // Takes nothing more after an objection.
+  // Checks the next entry of the evidence. After an objection, it ignores all entries.
   void take(const kafka::evidence::Entry& entry);
 
-  int stage() const { return stage_; }  // those before it have passed
+  int stage() const { return stage_; }  // The current stage. All earlier stages have passed.
   const std::optional<Finding>& objection() const { return objection_; }
-  // The last request of a stage whose answer was right; 0: none.
+  // Returns the stage's last request that got a correct response, or 0.
   Frame witness(int stage) const;
 
   // Whether a correct broker may still be holding this request back.
@@ -67,10 +68,13 @@ class Referee {
   Groups groups_;
   int64_t port_ = 0;
   int stage_ = 1;
-  std::vector<Request> requests_;                              // by frame
-  std::map<std::pair<uint64_t, uint64_t>, size_t> positions_;  // by connection and sequence
+  std::vector<Request> requests_;  // Frame N has the index N - 1.
+  // Maps a connection's number and a request's position on it to the index in requests_.
+  std::map<std::pair<uint64_t, uint64_t>, size_t> positions_;
   std::map<int, Frame> witnesses_;
-  Frame lost_;  // a Produce whose answer the recorder lost, until its retry is answered
+  // The Produce whose response the recorder has dropped. It is 0 again once the retry has its
+  // response.
+  Frame lost_;
   std::optional<Finding> objection_;
 };
 

@@ -22,7 +22,8 @@ namespace {
 
 constexpr int32_t timeout_ms = 30'000;
 
-// Partitions come sorted, so a topic is either the last one or new.
+// Returns the partition's topic in `topics`, and adds it if needed. Partitions come sorted, so the
+// topic is either the last one or new.
 template <class T>
 T& topic_in(std::vector<T>& topics, std::string T::* name, const Partition& partition) {
   if (topics.empty() || topics.back().*name != partition.topic) {
@@ -43,7 +44,8 @@ std::string Requests::frame_of(const Body& body, int16_t version) {
                                     static_cast<int32_t>(make_.number(1000, INT32_MAX)),
                                     grader_client_id};
   kafka::Writer out;
-  kafka::encode_request_frame(header, body, out).value();  // each field exists in that version
+  // Encoding cannot fail, because each field that is set exists in that version.
+  kafka::encode_request_frame(header, body, out).value();
   return std::string(kafka::text_of(out.bytes()));
 }
 

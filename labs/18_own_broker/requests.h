@@ -36,7 +36,8 @@ class Requests {
   std::string large_batch(size_t bytes);
 
   std::string api_versions();
-  // In a version that the broker does not have. From 3 on it has two names of so many letters.
+  // Makes an ApiVersions request in a version that the broker lacks. From version 3 on, the name
+  // and the version of the client's software each have `letters` letters.
   std::string newer_api_versions(int16_t version, size_t letters = 0);
   std::string unknown_api();
   std::string newer_metadata();
@@ -48,7 +49,7 @@ class Requests {
   std::string commit(const Membership& from, const ByPartition<int64_t>& offsets);
   std::string offset_fetch(const std::string& group, const std::vector<Partition>& partitions);
   std::string join(const Membership& from, int32_t session_ms = 30'000);
-  // With an assignment for each of these members.
+  // Makes a SyncGroup request with an assignment for each member in `assigned`.
   std::string sync(const Membership& from, const std::vector<std::string>& assigned = {});
   std::string heartbeat(const Membership& from);
   std::string leave(const Membership& from);

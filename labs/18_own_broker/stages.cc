@@ -20,7 +20,7 @@ using std::chrono::milliseconds;
 
 constexpr int64_t latest = -1;
 constexpr int64_t earliest = -2;
-constexpr int32_t long_wait_ms = 20'000;  // far more than an answer may take
+constexpr int32_t long_wait_ms = 20'000;  // This is far more than answer_limit_s.
 constexpr int long_session_ms = 45'000;
 constexpr const char* quick_retries = "-X retry.backoff.ms=10 -X reconnect.backoff.ms=10";
 
@@ -85,7 +85,8 @@ class Stages {
     return text;
   }
 
-  // Whole batches only, so that their number does not depend on the machine's speed.
+  // Starts kcat with just enough lines to fill `batches` batches, so that their number does not
+  // depend on the machine's speed.
   Kcat* start_producer(const Partition& to, int batches, const std::string& more = "") {
     const int size = some(2, 4);
     return harness_.start_kcat(
@@ -149,7 +150,8 @@ class Stages {
     }
     recorder().send(connection, glued);
     harness_.await_answers(connection);
-    harness_.ask({requests_.api_versions()});  // while the other connection is open
+    // The broker must serve this second connection while the first is open.
+    harness_.ask({requests_.api_versions()});
     if (harness_.is_over()) {
       return;
     }
@@ -162,7 +164,8 @@ class Stages {
       harness_.pause(milliseconds(50));
     }
     harness_.await_answers(connection);
-    recorder().send(connection, split.substr(0, cuts[2]));  // a client dies within a frame
+    // The client dies in the middle of a frame.
+    recorder().send(connection, split.substr(0, cuts[2]));
     harness_.await_answers(connection);
     recorder().close(connection);
     const uint64_t broken = recorder().open();
@@ -173,7 +176,8 @@ class Stages {
     harness_.ask({requests_.newer_api_versions(3, INT16_MAX), requests_.api_versions()});
   }
 
-  // kcat has accepted the versions when it asks for Metadata, which the broker need not know yet.
+  // kcat has accepted the versions once it asks for Metadata. The recorder holds that request back,
+  // because the broker need not know Metadata in this stage.
   void api_versions() {
     harness_.ask(
         {requests_.api_versions(), requests_.newer_api_versions(1), requests_.unknown_api()});
@@ -247,7 +251,7 @@ class Stages {
 
   void fetch() {
     run_consumer(first_, "-o beginning -e");
-    run_consumer(second_, "-o 1 -e");  // within the first batch
+    run_consumer(second_, "-o 1 -e");  // Offset 1 is inside the first batch.
     const int64_t end = end_of(first_);
     constexpr int32_t about_two_batches = 250;
     harness_.ask(
@@ -265,14 +269,17 @@ class Stages {
   }
 
   void long_polling() {
-    constexpr int32_t short_wait_ms = 1800;  // half of it is well above the usual 500
+    // The referee demands half of this wait, which is well above the clients' usual 500 ms.
+    constexpr int32_t short_wait_ms = 1800;
     const uint64_t connection = recorder().open();
     harness_.post(connection, requests_.fetch({{first_, end_of(first_)}}, short_wait_ms));
-    harness_.post(connection, requests_.api_versions());  // it must wait, too
+    // This request must wait behind the Fetch.
+    harness_.post(connection, requests_.api_versions());
     harness_.pause(milliseconds(50));
     while (!harness_.is_over() && recorder().is_waiting(connection)) {
       harness_.ask(
-          {requests_.produce({{other_, requests_.batch(1)}})});  // it ends or renews no wait
+          // An append to another partition must neither end nor renew the Fetch's wait.
+          {requests_.produce({{other_, requests_.batch(1)}})});
       harness_.pause(milliseconds(short_wait_ms / 3));
     }
     harness_.post(
@@ -330,7 +337,7 @@ class Stages {
 
   void rebalancing() {
     recorder().set_treatment(
-        [](ApiKey key, const Field& body) {  // the leader's SyncGroup comes last
+        [](ApiKey key, const Field& body) {  // Delay the leader's SyncGroup, so that it comes last.
           const bool is_leaders = key == ApiKey::SyncGroup && body["assignments"].number > 1;
           return Treatment{.delay = milliseconds(is_leaders ? 200 : 0)};
         });
@@ -362,7 +369,8 @@ class Stages {
     await_members(1);
     Kcat* victim = start_member("member-6", short_session_ms);
     await_members(2);
-    harness_.pause(milliseconds(short_session_ms + 300));  // its heartbeats keep it in the group
+    // The victim's heartbeats must keep it in the group for longer than one session.
+    harness_.pause(milliseconds(short_session_ms + 300));
     await_members(2);
     harness_.end_kcat(victim, SIGKILL);
     await_members(1);
@@ -392,7 +400,8 @@ class Stages {
                      requests_.produce({{other_, requests_.batch(2, {id, 0, 1})}})});
     retries_ = {requests.at(1), requests.back()};
     requests.insert(requests.end(),
-                    {requests_.produce({{second_, oldest}}),  // now it is the sixth
+                    // The oldest batch is no longer one of the producer's last five.
+                    {requests_.produce({{second_, oldest}}),
                      requests_.produce({{second_, requests_.batch(1, {id, 2})}}),
                      requests_.produce({{first_, requests_.batch(1, {id, 1})}}),
                      requests_.produce({{first_, requests_.batch(1, {id + 1000, 0})}})});
@@ -435,7 +444,7 @@ class Stages {
     Kcat* producer = start_producer(second_, 3, idempotent());
     await_lost_answers(2);
     recorder().set_accepting(
-        false);  // so kcat's retry cannot reach the broker that is about to die
+        false);  // kcat's retry must not reach the broker that is about to die.
     harness_.ask(
         {requests_.init_producer_id(), requests_.commit({readers_}, {{first_, some(1, 5)}})});
     harness_.kill_broker();
@@ -445,7 +454,8 @@ class Stages {
     harness_.read_log(second_);
     harness_.ask({requests_.init_producer_id(), requests_.offset_fetch(readers_, {first_, second_}),
                   requests_.offset_fetch(odd_group, {first_, second_})});
-    play_two_groups(harness_, requests_, members_);  // a counter would repeat its ids now
+    // A broker that counts its member ids from the start would repeat them now.
+    play_two_groups(harness_, requests_, members_);
     run_consumer(first_, fmt::format("-o stored -X group.id={} -e", readers_));
   }
 
@@ -455,15 +465,16 @@ class Stages {
   std::string topic_;
   Partition first_;
   Partition second_;
-  Partition beyond_;  // one after the topic's last
+  Partition beyond_;  // The first partition that the topic does not have.
   Partition other_;
-  Partition empty_;  // until the broker has restarted
-  Partition large_;  // two small batches, a large one, and a small one
+  Partition empty_;  // This partition stays empty until the broker has restarted.
+  Partition large_;  // This partition gets two small batches, a large one, and a small one.
   Partition unknown_;
-  std::string readers_;               // a group that only commits
-  std::string members_;               // a group that kcat joins
-  int32_t two_batches_ = 0;           // the size of the first two of large_
-  std::vector<std::string> retries_;  // that the broker must still recognize after a restart
+  std::string readers_;      // The name of a group that only commits offsets.
+  std::string members_;      // The name of a group that kcat joins.
+  int32_t two_batches_ = 0;  // The size in bytes of the first two batches in large_.
+  // Produce requests that the broker must still recognize as retries after a restart.
+  std::vector<std::string> retries_;
 };
 
 }  // namespace

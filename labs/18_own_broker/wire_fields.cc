@@ -28,12 +28,14 @@ using Kind = Field::Kind;
 struct Shape {
   std::string name;
   Kind kind = Kind::Struct;
-  size_t width = 0;  // of the number, the length or the count
+  // The size in bytes of the number, of a string's length, or of an array's count.
+  size_t width = 0;
   bool may_be_null = false;
-  std::vector<Shape> parts = {};  // an array has one
+  std::vector<Shape> parts = {};  // A struct's fields, or the one shape of an array's elements.
 };
 
-// A walker for a message's wire().
+// Collects the shapes of a message's fields in one version. The message's wire() calls it for each
+// field.
 struct ShapeMaker {
   int version;
   std::vector<Shape> parts = {};
@@ -97,7 +99,7 @@ const ApiShapes& shapes_of(ApiKey key) {
   return all.at(key);
 }
 
-// Reads nothing more after a flaw.
+// Decodes bytes into fields. After the first flaw, it reads nothing more.
 class FieldReader {
  public:
   explicit FieldReader(std::string_view bytes) : bytes_(bytes) {}

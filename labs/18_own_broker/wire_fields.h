@@ -19,7 +19,7 @@ struct LabApi {
   int16_t version;
 };
 
-// The table of stages/02_api_versions.md.
+// The APIs that the learner's broker must offer, as stages/02_api_versions.md lists them.
 inline constexpr auto lab_apis = std::to_array<LabApi>({{ApiKey::Produce, 3},
                                                         {ApiKey::Fetch, 4},
                                                         {ApiKey::ListOffsets, 1},
@@ -34,7 +34,7 @@ inline constexpr auto lab_apis = std::to_array<LabApi>({{ApiKey::Produce, 3},
                                                         {ApiKey::ApiVersions, 0},
                                                         {ApiKey::InitProducerId, 0}});
 
-int16_t lab_version(ApiKey key);  // -1: the lab does not have this API
+int16_t lab_version(ApiKey key);  // Returns the API's version in lab_apis, or -1.
 
 struct Field {
   enum class Kind : uint8_t { Number, String, Bytes, Array, Struct, Rest };
@@ -42,11 +42,12 @@ struct Field {
   std::string name;
   Kind kind = Kind::Struct;
   size_t at = 0;
-  size_t size = 0;     // of an array: only its count
-  int64_t number = 0;  // or the length, or the count; -1 is null
+  size_t size = 0;  // The field's size in bytes. For an array, it covers only the count.
+  // A number's value, a string's length, or an array's count. A length or count of -1 means null.
+  int64_t number = 0;
   std::string text = {};
-  std::vector<Field> parts = {};  // a struct's fields, or an array's elements
-  bool is_cut = false;            // the bytes end within it
+  std::vector<Field> parts = {};  // A struct's fields, or an array's elements.
+  bool is_cut = false;            // Whether the message ends inside this field.
 
   // Throws std::out_of_range if the struct has no such field.
   const Field& operator[](std::string_view part) const;
@@ -55,24 +56,26 @@ struct Field {
 struct Fields {
   enum class Flaw : uint8_t { None, EndsEarly, BadLength, Surplus };
 
-  Field all;  // up to the flaw, whose field is the last
+  Field all;  // The decoded fields. If there is a flaw, it is in the last of them.
   Flaw flaw = Flaw::None;
 };
 
 Fields request_fields(ApiKey key, std::string_view body);
-// `bytes` begin with the size. Without a key, the body is one field of the kind Rest.
+// Decodes a response frame, including its size. If `key` is null, the body is one field of the kind
+// Rest.
 Fields answer_fields(const ApiKey* key, std::string_view bytes);
-// Record batches, as in a segment file. Only what the broker needs of a header is named.
+// Decodes record batches, as in a segment file. Only base_offset and batch_length get fields of
+// their own.
 Fields batch_fields(std::string_view bytes);
 
-// Those that have bytes of their own, in their order, each with its depth.
+// One row of a hex dump: a field that has bytes of its own, and how deeply it is nested.
 struct FieldRow {
   const Field* field;
   size_t depth;
 };
 std::vector<FieldRow> rows_of(const Field& all);
 
-// Big-endian and signed. The bytes must exist.
+// Reads a signed big-endian number of `size` bytes, which must all exist.
 int64_t number_at(std::string_view bytes, size_t at, size_t size);
 std::string number_bytes(int64_t number, size_t size);
 
