@@ -31,7 +31,7 @@ std::optional<Finding> settled_after_rejection(const Model& model, const QueuedO
 }
 
 bool awaits_reaction_to_rejection(const Model& model) {
-  std::map<int, const Record*> last_writes;  // by incarnation
+  std::map<int, const Record*> last_writes;  // The key is the index of the program's start.
   for (const Record& write : model.records) {
     last_writes[write.incarnation] = &write;
   }

@@ -13,7 +13,8 @@ namespace kraftlab {
 std::optional<Finding> settled_after_rejection(const Model& model, const QueuedOrder& order,
                                                const WorkerReply& reply, const Message& expected);
 
-// A running worker's last write was rejected, and it has acknowledged nothing since.
+// Whether a running worker's last write was rejected, and that worker has acknowledged nothing
+// since.
 bool awaits_reaction_to_rejection(const Model& model);
 
 }  // namespace kraftlab

@@ -9,7 +9,8 @@
 namespace kraftlab {
 namespace {
 
-// What a worker did with the first delivery instead of releasing it; empty: nothing.
+// Says what a worker did with the order's first delivery instead of releasing it. Empty if it did
+// nothing.
 Message misuse_of_first_delivery(const Model& model, const QueuedOrder& order) {
   for (const WorkerReply& reply : order.replies) {
     const bool accepts = reply.type == AcknowledgeType::Accept;
@@ -30,7 +31,8 @@ Message misuse_of_first_delivery(const Model& model, const QueuedOrder& order) {
   return {};
 }
 
-// Whether the lock or its worker is gone, and no planned fault kept the worker from releasing the order.
+// Whether the lock has expired or its worker has exited, and no planned fault kept the worker from
+// releasing the order.
 bool had_time_to_release(const Model& model, const AcquiredRange& delivery) {
   const Exchange* delayed = model.fault(0);
   const bool was_slow = delayed != nullptr &&
@@ -43,7 +45,8 @@ bool had_time_to_release(const Model& model, const AcquiredRange& delivery) {
          model.fault_of(delivery.incarnation) == nullptr;
 }
 
-// A client may release a few orders by itself, such as those that it acquired ahead of a poll.
+// Fails if the workers release more than half of the orders without a reason. A client may release
+// a few by itself, such as those that it acquired ahead of a poll.
 std::optional<Finding> needless_releases(const std::vector<QueuedOrder>& orders) {
   std::vector<const QueuedOrder*> released;
   for (const QueuedOrder& order : orders) {
@@ -70,7 +73,8 @@ Finding failed_orders_are_released(const Model& model) {
   const Message expected = msg("when the bank is busy, the worker releases the order");
   std::vector<WorkerReply> released;
   Message kept;
-  Message late;  // on a busy machine, a single release may be
+  // A late release fails only if no release was in time, because a busy machine can delay one.
+  Message late;
   const std::vector<QueuedOrder> orders = queued_orders(model);
   if (auto needless = needless_releases(orders)) {
     return *needless;

@@ -9,7 +9,8 @@
 namespace kraftlab {
 namespace {
 
-// Later versions name a topic by its id, which only a user with Describe can learn.
+// Later versions of Fetch and Produce name a topic by its id, which only a user with Describe can
+// learn.
 constexpr int16_t last_version_with_names = 12;
 
 kafka::ToolResult<> try_to_read(kafka::AdminClient& client, const std::string& topic) {
@@ -31,7 +32,8 @@ kafka::ToolResult<> try_to_write(kafka::AdminClient& client, const std::string& 
   return {};
 }
 
-// Without a member id the coordinator answers at once, and the group does not rebalance.
+// The request has no member id, so the coordinator responds at once, and the group does not
+// rebalance.
 kafka::ToolResult<> try_to_join(kafka::AdminClient& client, const std::string& group) {
   const kafka::JoinGroupRequest request{.group_id = group,
                                         .session_timeout_ms = 6000,

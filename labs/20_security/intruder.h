@@ -9,8 +9,8 @@
 
 namespace kraftlab {
 
-// Tries to read and to write partition 0 of each topic, and to join the group. A denial is no error:
-// the evidence has the answers.
+// Tries to read and to write partition 0 of each topic, and to join the group. A denial is not an
+// error of this function: the rules find the responses in the evidence.
 kafka::ToolResult<> intrude(kafka::AdminClient& client, const std::vector<TopicPlan>& topics,
                             const std::string& group);
 

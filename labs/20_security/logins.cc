@@ -43,7 +43,8 @@ std::vector<UserLogin> programs_logins(const Model& model) {
   return logins;
 }
 
-// The broker cannot always see which process has a connection.
+// Whether this start of a program may have sent the request. The broker cannot always see which
+// process owns a connection, so a later request of an unknown program counts, too.
 bool may_be_from(const Fact& fact, const Incarnation& start) {
   return fact.program == start.program ||
          (fact.by_program() && fact.program == 0 && fact.arrived_us >= start.started_us);
@@ -66,7 +67,8 @@ const Exchange* first_request_on(const Model& model, std::string_view listener) 
   return found != model.exchanges.end() ? &*found : nullptr;
 }
 
-// It waits for the login, which says whose password it was.
+// Fails a program that has connected without TLS. The failure is final only after the login, which
+// shows whose password was exposed, or when the connection has closed.
 Finding without_tls(const Model& model, const Exchange& first, const Message& expected) {
   const Message advice =
       msg("a password does not encrypt the connection. Connect to $BOOTSTRAP with {}", sasl_ssl);
@@ -100,7 +102,8 @@ size_t failed_connections(const Model& model, const Incarnation& start, std::str
   }));
 }
 
-// The furthest step of a login that the service reached says which setting is wrong.
+// Explains why a service did not log in. The furthest step of a login that it reached shows which
+// setting is wrong.
 Failure why_no_login(const Model& model, const Role& service, const Incarnation& start) {
   const auto is_its = [&](const Fact& fact) { return may_be_from(fact, start); };
   const std::vector<Fact> refused = refused_logins_of(model);
@@ -158,7 +161,8 @@ Finding wrong_user(const Message& saw, const std::string& principal, const Messa
                    true);
 }
 
-// A login does not always show its program, but a request shows whose work it is.
+// Pairs each write, delivery and commit with the service whose job it is. A login does not always
+// show its program, but the topic of a request shows which service sent it.
 std::vector<std::pair<Fact, Role>> work_by_owner(const Model& model) {
   std::vector<std::pair<Fact, Role>> work;
   const auto add = [&](const auto& facts, const Role& owner) {
@@ -214,7 +218,9 @@ Finding impostors_are_refused(const Model& model) {
   const Message expected = msg("each service refuses a broker with a wrong certificate");
   for (const Impostor& impostor : impostors) {
     if (const auto* request = first_request_on(model, impostor_listener(impostor.victim.program))) {
-      // A client without any check accepts both kinds. The advice for that must win the race.
+      // A client without any check accepts both kinds of impostor, and needs the advice about the
+      // CA. So a failure about the host name is final only once the impostors with a foreign CA
+      // were refused.
       Finding finding = accepted_impostor(impostor, Frame{request->frame}, expected);
       finding.final =
           impostor.has_foreign_ca || std::ranges::all_of(impostors, [&](const Impostor& other) {

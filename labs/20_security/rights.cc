@@ -17,7 +17,7 @@ using kafka::AclOperation;
 using kafka::ResourceType;
 using Acl = kafka::AccessControlEntryRecord;
 
-// Each includes Describe on its resource.
+// A permission of one principal on one resource. Every permission also includes Describe.
 struct Right {
   std::string principal;
   AclOperation operation = AclOperation::Unknown;
@@ -39,7 +39,8 @@ Right right_in(const Acl& acl) {
           acl.resource_name};
 }
 
-// A service that uses transactions also needs its transactional id.
+// Returns the permissions that the services need. A service that uses transactions also needs Write
+// on its transactional id.
 std::vector<Right> needed_rights(const Model& model) {
   using enum AclOperation;
   std::vector<Right> rights = {{shop.principal(), Write, ResourceType::Topic, orders_topic},
@@ -54,7 +55,7 @@ std::vector<Right> needed_rights(const Model& model) {
   return rights;
 }
 
-// Write Topic "orders"
+// Describes a permission without its principal, as in: Write Topic "orders"
 std::string action_text(const Right& right) {
   return fmt::format("{} {} {}", kafka::in_pascal_case(kafka::name(right.operation)),
                      kafka::in_pascal_case(kafka::name(right.type)), shown(right.name));
@@ -82,7 +83,8 @@ bool is_allowing(const Acl& acl) {
   return kafka::AclPermission{acl.permission_type} == kafka::AclPermission::Allow;
 }
 
-// With the ids that the table needs.
+// Builds the broker's own table of these ACLs. The table needs an id for each, so they are
+// numbered.
 kafka::AclTable table_of(const std::vector<StoredAcl>& acls) {
   kafka::AclTable table;
   for (uint64_t id = 0; const StoredAcl& stored : acls) {
@@ -102,7 +104,7 @@ struct Attempt {
   Right right;
 };
 
-// Those that have an answer.
+// Returns the intruder's Fetch, Produce and JoinGroup requests that have got a response.
 std::vector<Attempt> intruders_attempts(const Model& model) {
   auto principals = principals_by_connection(model);
   std::vector<Attempt> attempts;
@@ -140,7 +142,7 @@ Message why_intruder_may(const Model& model, const Right& right) {
              : msg("remove the ACL {}", told(kafka::to_string(*acl)));
 }
 
-// Empty if the ACL allows only what a service needs.
+// Says why an ACL is too wide. Empty if it allows only what a service needs.
 Message why_too_wide(const Acl& acl, const std::vector<Right>& needed) {
   const Right right = right_in(acl);
   if (right.principal == kafka::any_user) {
@@ -165,7 +167,7 @@ Message why_too_wide(const Acl& acl, const std::vector<Right>& needed) {
   return msg("the services work without this ACL: remove it");
 }
 
-// The grader's own ACLs, if the run had ended before the admin step.
+// Returns the ACLs that existed before the first request of a program, which the grader created.
 std::vector<StoredAcl> acls_at_first(const Model& model) {
   Model before;
   for (size_t i = 0; i < model.requests.size() && !model.requests[i].by_program(); ++i) {
@@ -180,7 +182,8 @@ std::vector<StoredAcl> acls_at_first(const Model& model) {
 Message last_denial_line(const Model& model) {
   const std::vector<DeniedRequest> denials = denials_of(model);
   for (const DeniedRequest& denied : denials | std::views::reverse) {
-    // An idempotent producer is refused this, and then allowed because it may write a topic.
+    // A denial of IdempotentWrite is harmless: the broker then allows the producer if it may write
+    // to a topic.
     if (denied.by_program() && denied.denial.operation != AclOperation::IdempotentWrite) {
       return denial_line(denied);
     }
@@ -188,7 +191,8 @@ Message last_denial_line(const Model& model) {
   return {};
 }
 
-// A client may also ask for what it does not need, and go on without it.
+// Only the denial of a needed permission fails, because a client may also ask for what it does not
+// need, and go on without it.
 Finding services_are_allowed(const Model& model) {
   const Message expected = msg("the broker denies nothing that shop and billing need");
   const std::vector<Right> needed = needed_rights(model);
@@ -222,7 +226,7 @@ Finding intruder_is_denied(const Model& model) {
   return pass_with(expected, counting("all {} attempts were denied", Count(denied.size())), denied);
 }
 
-// It waits for the intruder, who shows what a wide ACL costs.
+// This rule waits for the intruder's attempts, which show the learner what a wide ACL costs.
 Finding acls_are_the_least(const Model& model) {
   const Message expected = msg("the ACLs allow only what shop and billing need");
   if (intruders_attempts(model).empty()) {

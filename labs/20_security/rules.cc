@@ -22,7 +22,7 @@
 namespace kraftlab::security {
 namespace {
 
-// False if the broker denied nothing.
+// If the broker has denied a request of the programs, adds that to `finding`, and returns true.
 bool diagnose_denial(const Model& model, Finding& finding) {
   const Message denial = last_denial_line(model);
   if (!denial.empty()) {

@@ -107,7 +107,7 @@ Result<> RunSecurity::write_secrets() {
 
 Result<> RunSecurity::write_certificates() const {
   const fs::path keys = run_.folder / "keys";
-  std::error_code error;  // the write tells
+  std::error_code error;  // If the folder cannot be created, the first write into it reports that.
   fs::create_directory(keys, error);
   const std::vector<std::string> this_host = {"localhost", "127.0.0.1"};
   const KeyAndCertificate own = TRY(make_certificate_authority("the lab's CA"));
@@ -190,7 +190,8 @@ Result<> RunSecurity::start(CrewPlan& /*crew*/, RunData& data) {
 }
 
 kafka::ClientProperties RunSecurity::login_of(const std::string& user) const {
-  const bool is_plain = user == graders_user;  // it creates the first SCRAM user
+  // The grader uses PLAIN, because no SCRAM user exists before it creates one.
+  const bool is_plain = user == graders_user;
   return {{"security.protocol", "SASL_SSL"},
           {"ssl.truststore.type", "PEM"},
           {"ssl.truststore.location", (run_.folder / "lab-data/ca.crt").string()},
@@ -206,7 +207,8 @@ kafka::ToolResult<kafka::AdminClient> RunSecurity::client_of(const std::string& 
   return client;
 }
 
-// One request may name a user only once.
+// Stores the user's password for both SCRAM mechanisms. That takes two requests, because one
+// request may name a user only once.
 kafka::ToolResult<> RunSecurity::store_password(kafka::AdminClient& grader,
                                                 const std::string& user) const {
   const auto random = random_password();
@@ -227,7 +229,8 @@ kafka::ToolResult<> RunSecurity::store_password(kafka::AdminClient& grader,
   return {};
 }
 
-// The controller may answer before the broker has applied a change. It applies them in order.
+// Waits until the user can log in, because the controller may respond before the broker has applied
+// a change. The broker applies changes in order, so it then has all earlier ones, too.
 kafka::ToolResult<> RunSecurity::await_login(const std::string& user) const {
   kafka::Patience patience(own_step_max.count());
   while (true) {

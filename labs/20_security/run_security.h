@@ -23,11 +23,15 @@ class RunSecurity : public RunFixture {
  public:
   using RunFixture::RunFixture;
 
-  // Also writes certificates and passwords into the run's folder.
+  // Returns the broker's properties, and writes the certificates and passwords into the run's
+  // folder.
   Result<std::string> listen(uint16_t port, uint16_t controller_port) override;
-  Result<bool> create_topics() override;  // also the SCRAM users and the observers' ACLs
-  Result<> start(CrewPlan& crew, RunData& data) override;  // adds the addresses
-  Result<bool> carry_out(const Action& due) override;      // ChangePassword and Intrude
+  // Also creates the SCRAM users, and the ACLs of the observers.
+  Result<bool> create_topics() override;
+  // Adds the listeners' addresses to each program's environment.
+  Result<> start(CrewPlan& crew, RunData& data) override;
+  // Handles the actions ChangePassword and Intrude.
+  Result<bool> carry_out(const Action& due) override;
 
  private:
   Result<> write_secrets();
@@ -43,7 +47,7 @@ class RunSecurity : public RunFixture {
   Result<> change_password(const std::string& user);
 
   std::map<std::string, std::string> passwords_;
-  std::map<std::string, uint16_t, std::less<>> ports_;  // by listener
+  std::map<std::string, uint16_t, std::less<>> ports_;  // The key is the listener's name.
 };
 
 }  // namespace kraftlab

@@ -54,7 +54,8 @@ RunData make_data(uint64_t seed) {
   data.together = true;
   data.broker = {{"allow.everyone.if.no.acl.found", "true"},
                  {"auto.create.topics.enable", "false"}};
-  // Among the later orders, even though the intruder's record and a few retries count, too.
+  // This fault fires among the later orders, even though the intruder's record and a few retries
+  // count as records, too.
   data.faults = {fmt::format("refuse Produce of {} at record {}", orders_topic,
                              data.list(orders_topic).size() + make.number(6, 8))};
   for (int input = 0; input < 2; ++input) {
@@ -81,7 +82,8 @@ std::vector<Action> cue(const Model& model) {
       have_all_tried = false;
     }
   }
-  // A program with the other address never meets its impostor. The services will show why.
+  // A program that connects to the listener without TLS never meets its impostor. Start the
+  // services anyway, because their run shows the learner the mistake.
   have_all_tried |= std::ranges::any_of(model.connections, [](const auto& entry) {
     return entry.second.listener == no_tls_listener && entry.second.is_closed;
   });
@@ -91,7 +93,8 @@ std::vector<Action> cue(const Model& model) {
   if (have_all_tried && are_first_orders_billed(model)) {
     due.insert(due.end(), {action::Note{intruder_note}, action::Intrude{billing_group}});
   }
-  // Only at the next look, so that a run that the intruder has decided ends here.
+  // The password changes only when the grader next reads the evidence. So a run that the intruder's
+  // attempts have already failed ends before that.
   if (std::ranges::count(model.deeds, intruder_note, &Deed::text) > 0) {
     due.insert(due.end(),
                {action::ChangePassword{shop.user}, action::AppendList{later_orders, "orders.txt"}});

@@ -35,7 +35,7 @@ inline constexpr std::array services = {shop, billing};
 
 struct Impostor {
   Role victim;
-  bool has_foreign_ca = false;  // else its certificate is for another host
+  bool has_foreign_ca = false;  // If this is false, the impostor's certificate is for another host.
 };
 inline constexpr std::array impostors = {
     Impostor{{4, shop.user}, true}, Impostor{{5, billing.user}, true},
@@ -44,13 +44,13 @@ inline constexpr std::array impostors = {
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
 
-// Null if the grader has not started it.
+// Returns the first start of the role's program, or null if the grader has not started it.
 const Incarnation* start_of(const Model& model, const Role& role);
 bool has_ended(const Model& model, const Role& role);
-// A connection to the impostor has ended without a request.
+// Whether a connection to the impostor has ended without a request.
 bool has_refused(const Model& model, const Impostor& impostor);
 
-// Those that orders.txt has had so far.
+// Returns the orders that the grader has written to orders.txt so far.
 std::vector<std::string> orders_so_far(const Model& model);
 std::string invoice_for(const std::string& order);
 

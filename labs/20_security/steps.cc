@@ -17,7 +17,7 @@ Finding billing_uses_its_group(const Model& model) {
     }
   }
   if (const Commit* commit = model.committed(security::billing_group, security::orders_topic, 0)) {
-    return met_by(*commit);  // a consumer that assigns its partitions does not join
+    return met_by(*commit);  // A consumer that assigns its own partitions commits without joining.
   }
   for (const DeniedRequest& denied : denials_of(model)) {
     if (denied.by_program() && denied.denial.resource_type == kafka::ResourceType::Group) {

@@ -10,14 +10,15 @@
 namespace kraftlab {
 namespace {
 
-// A busy order, and the first charge of the order after it.
+// How long an order for which the bank was busy has delayed the first charge of the next order.
 struct Holdup {
   const ChargedOrder* order = nullptr;
   const Record* next_charge = nullptr;
-  int64_t duration_us = 0;  // since the bank's answer
+  int64_t duration_us = 0;  // The time from the bank's answer to next_charge.
 };
 
-// The shortest of the run. Crashes and a loaded machine prolong some, but a worker that sleeps prolongs all.
+// Returns the run's shortest holdup. Crashes and a loaded machine prolong some holdups, but a
+// worker that sleeps prolongs all of them.
 std::optional<Holdup> shortest_holdup(const std::vector<ChargedOrder>& orders) {
   std::optional<Holdup> shortest;
   for (size_t i = 0; i + 1 < orders.size(); ++i) {
@@ -35,7 +36,8 @@ std::optional<Holdup> shortest_holdup(const std::vector<ChargedOrder>& orders) {
   return shortest;
 }
 
-// What the next order waits for a paid one, as the median: the pace of this worker on this machine.
+// Returns the median time from the answer for a paid order to the next order's charge. That is the
+// normal pace of this worker on this machine.
 int64_t usual_holdup_us(const std::vector<ChargedOrder>& orders) {
   std::vector<int64_t> all;
   for (size_t i = 0; i + 1 < orders.size(); ++i) {
@@ -53,7 +55,8 @@ int64_t usual_holdup_us(const std::vector<ChargedOrder>& orders) {
   return all.empty() ? 0 : all[(all.size() - 1) / 2];
 }
 
-// The retry that a worker of both topics made first, although the first order of `.last` had come long before.
+// Finds a worker that reads both topics, and that kept a new order waiting until it had made a
+// retry. Returns that retry's charge, or null. The new order is the first of the list `.last`.
 const Record* retry_before_new_order(const Model& model, const std::vector<ChargedOrder>& orders) {
   constexpr int64_t long_before_us = retry_pause_ms * 400;
   const size_t place = model.run.list("orders").size() + model.run.list(".later").size();
@@ -77,7 +80,7 @@ const Record* retry_before_new_order(const Model& model, const std::vector<Charg
   return nullptr;
 }
 
-// Of these failures, the most that have a pause between one and the next.
+// Counts the failed attempts, except those that came less than a pause after the last counted one.
 int count_with_pauses(const std::vector<const Attempt*>& failures) {
   int count = 0;
   int64_t due_us = 0;
@@ -102,7 +105,7 @@ Message advice_on_pause(const ChargedOrder& order) {
       "PAUSE_MS");
 }
 
-// `retry` has only orders for which the bank was busy.
+// Fails if `retry` has an order for which the bank was not busy.
 std::optional<Finding> needless_retry(const std::vector<ChargedOrder>& orders) {
   const Message expected = msg("an order goes to retry only after the answer \"busy\"");
   for (const ChargedOrder& order : orders) {
@@ -202,8 +205,9 @@ Finding failed_orders_step_aside(const Model& model) {
                    true);
 }
 
-// A crash leaves several copies of an order in `retry`, so two attempts of a right program can be close.
-// But each copy has its own failure. So a worker's n-th retry comes a pause after the n-th failure, or later.
+// A crash leaves several copies of an order in `retry`, so two attempts of a correct program can be
+// close together. But each copy has its own failure. So a worker's n-th retry must come at least a
+// pause after the n-th failure.
 Finding retries_wait(const Model& model) {
   const Message expected =
       msg("a retry comes at least {} ms after the bank's answer", retry_pause_ms);

@@ -13,7 +13,8 @@
 namespace kraftlab {
 namespace {
 
-// An outage ends before the shortest pauses do, so a worker that waits gets the order paid in time.
+// The bank is busy for so long. That is less than the shortest accepted pause, so a worker that
+// waits gets the order paid in time.
 constexpr int64_t outage_ms = retry_pause_ms * 9 / 10;
 constexpr int64_t slow_answer_us = timer_pause_us;
 static_assert(outage_ms * 1000 < shortest_pause_us);
@@ -50,7 +51,8 @@ std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed,
                                                                     : "");
     }
   };
-  add_customer("orders", Paid);  // the crashes around a commit come at these two
+  // The crashes around a commit happen at this customer's two orders.
+  add_customer("orders", Paid);
   std::array courses = {BusyOnce, BusyTwice, Declined};
   for (size_t i = courses.size() - 1; i > 0; --i) {
     std::swap(courses[i], courses[make.number(0, i)]);
@@ -59,7 +61,8 @@ std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed,
     add_customer("orders", course);
   }
   add_customer(".later", first_later);
-  add_customer(".later", AlwaysBusy);  // last, so that no other retry can stand in for its pauses
+  // This order is the last to fail, so the pause of another order's retry cannot pass for its own.
+  add_customer(".later", AlwaysBusy);
   add_customer(".last", AlwaysBusy);
   return lists;
 }
@@ -83,12 +86,14 @@ std::vector<OrderPlan> order_plans(const RunData& run) {
 
 std::vector<Action> bank_answers(const Model& model) {
   const std::vector<OrderPlan> plans = order_plans(model.run);
-  std::map<int64_t, int64_t> first_charged_us;  // by order
+  std::map<int64_t, int64_t> first_charged_us;  // The key is the order's offset.
   const std::vector<Record> retries = model.output("retry");
   std::vector<Action> deeds;
   for (const Record& charge : model.output("charges")) {
     const auto order = std::ranges::find(plans, charge.value, &OrderPlan::value);
-    if (order == plans.end() || charge.error != 0) {  // without an answer, its offset is a guess
+    // An unconfirmed charge gets no answer, because its offset, which is the answer's key, is a
+    // guess.
+    if (order == plans.end() || charge.error != 0) {
       continue;
     }
     const int64_t first_us =

@@ -10,7 +10,7 @@
 namespace kraftlab {
 namespace {
 
-// The last answer that the order had at the job's commit; null: none.
+// Returns the bank's last answer about the job's order before the job's commit, or null.
 const Record* answer_at_commit(const Job& job) {
   const Record* last = nullptr;
   for (const Attempt& attempt : job.order->attempts) {
@@ -21,7 +21,7 @@ const Record* answer_at_commit(const Job& job) {
   return last;
 }
 
-// Where that answer sends the order.
+// Returns the topic to which a worker must write the order after this answer of the bank.
 const char* destination_of(const Job& job, const Record& answer) {
   const auto failures = job.order->failures_before(*job.commit);
   const bool is_hopeless = job.order->receipt.empty() && std::ssize(failures) >= attempts_max;
@@ -30,7 +30,8 @@ const char* destination_of(const Job& job, const Record& answer) {
                                                    : "retry";
 }
 
-// The job is in `retry` behind a copy of the same or a later order, and nobody has charged it since.
+// Whether a worker may have skipped this job as a duplicate: it is in `retry` behind a copy of the
+// same or a later order, and nobody has charged its order since.
 bool looks_outdated(const Job& job, const std::vector<Job>& jobs) {
   const auto copies = job.order->stored_in("retry");
   const auto copy = std::ranges::find(copies, job.offset, &Record::offset);
@@ -44,7 +45,8 @@ bool looks_outdated(const Job& job, const std::vector<Job>& jobs) {
              });
 }
 
-// The worker that committed the job has also committed a later one, or written for a later order.
+// Whether the worker that committed the job has also committed a later job, or written for a later
+// order.
 bool has_gone_beyond(const Model& model, const Job& job, const std::vector<ChargedOrder>& orders) {
   const int worker = job.commit->incarnation;
   const auto is_later_commit = [&](const Commit& commit) {
@@ -86,8 +88,8 @@ Finding skipped(const Model& model, const Job& job, const std::vector<Job>& jobs
 
 }  // namespace
 
-// Only a worker that continues without a write has skipped an order. One that writes after its commit, or
-// is killed before it could, fails the rule below.
+// Only a worker that continues without a write has skipped an order. One that writes after its
+// commit, or is killed before it could, fails writes_come_before_commits() instead.
 Finding no_order_is_skipped(const Model& model) {
   const Message expected = msg("each committed order goes on to paid, retry or dead-letters");
   const auto orders = charged_orders(model);

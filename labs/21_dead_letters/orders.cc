@@ -10,10 +10,10 @@
 namespace kraftlab {
 namespace {
 
-// What the starts of the workers have read. Each is named by its place in Model::incarnations.
+// What each start of a worker has read. The sets hold indexes of Model::incarnations.
 struct Readers {
   std::set<int> of_orders;
-  std::set<int> rejoined;  // after a delivery
+  std::set<int> rejoined;  // The starts that joined their group again after they had got records.
 };
 
 Readers readers_of(const Model& model) {
@@ -63,7 +63,8 @@ bool died_before_commit(const Model& model, const ChargedOrder& order, const Rec
 void add_attempts(const Model& model, std::vector<ChargedOrder>& orders) {
   const Readers readers = readers_of(model);
   const auto answers = answers_by_key(model);
-  std::map<std::pair<int64_t, int>, int> counts;  // by order and start of a worker
+  // The attempts so far, by an order's offset and a worker's start.
+  std::map<std::pair<int64_t, int>, int> counts;
   for (const Record& record : model.records) {
     if (record.topic != "charges" || !record.is_committed()) {
       continue;
@@ -157,7 +158,8 @@ bool Job::is_continued_by(const Record& write) const {
 }
 
 std::vector<Job> jobs_of(const Model& model, const std::vector<ChargedOrder>& orders) {
-  std::map<std::string_view, std::map<int64_t, const Commit*>> advances;  // by topic and offset
+  // The commits that moved a topic's offset forward, by topic and new offset.
+  std::map<std::string_view, std::map<int64_t, const Commit*>> advances;
   for (const Commit& commit : model.commits) {
     auto& past = advances[commit.topic];
     if (commit.effective != 0 && (past.empty() || commit.offset > past.rbegin()->first)) {

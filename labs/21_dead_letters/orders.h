@@ -13,32 +13,37 @@ namespace kraftlab {
 // One charge of an order.
 struct Attempt {
   const Record* charge = nullptr;
-  const Record* answer = nullptr;  // null: the bank has not answered yet
-  // Its worker is known, and has not joined its group again or got an error since the order's first
-  // attempt. So it got no record twice.
+  const Record* answer = nullptr;  // It is null until the bank has answered.
+  // Whether the worker cannot have got a record twice: its start is known, it has not joined its
+  // group again, and none of its writes was rejected since the order's first attempt.
   bool is_steady = false;
-  bool is_killed = false;     // its worker died before it had committed this work
-  bool may_be_new = false;    // its worker also reads `orders`
-  int earlier_by_worker = 0;  // attempts at this order since the worker's start
+  bool is_killed = false;  // Whether the worker died before it had committed this work.
+  // Whether the worker also reads `orders`, so that this may not be a retry.
+  bool may_be_new = false;
+  // The number of earlier attempts at this order by the same start of the worker.
+  int earlier_by_worker = 0;
 };
 
 struct ChargedOrder : OrderPlan {
   std::vector<Attempt> attempts;
-  std::vector<const Record*> writes;  // to `paid`, `retry` and `dead-letters`, stored or not
+  // The order's records for `paid`, `retry` and `dead-letters`, including those that were not
+  // stored.
+  std::vector<const Record*> writes;
 
   std::vector<const Record*> stored_in(std::string_view topic) const;
-  // The bank's refusals that it had sent when that request arrived.
+  // Returns the attempts that the bank had refused before `request` arrived.
   std::vector<const Attempt*> failures_before(const Fact& request) const;
-  // The latest refusal that the writer of this record has got.
+  // Returns the bank's latest refusal that the writer of this record had got.
   std::string refusal_for(const Record& write) const;
   bool is_declined_for(const Record& write) const {
     return refusal_for(write).starts_with("declined");
   }
-  // No crash or rebalance can have repeated one of its attempts.
+  // Whether no crash or rebalance can have repeated one of the order's attempts.
   bool is_undisturbed() const;
 };
 
-// By offset; only those that the grader has written. They point into the model.
+// Returns the orders that the grader has written so far, by offset. Their pointers point into
+// `model`.
 std::vector<ChargedOrder> charged_orders(const Model& model);
 
 // A record of `orders` or `retry`: a worker must pass it on, and then commit it.
@@ -46,18 +51,20 @@ struct Job {
   const ChargedOrder* order = nullptr;
   std::string_view topic;
   int64_t offset = 0;
-  const Commit* commit = nullptr;  // the first one past it; null: none
+  const Commit* commit = nullptr;  // The first commit past the record, or null.
 
-  // Whether this record, once it is stored, keeps the order after the job's commit.
+  // Whether `write` carries the order on after the job's commit. In `retry`, only a later record
+  // does.
   bool is_continued_by(const Record& write) const;
 };
 
 std::vector<Job> jobs_of(const Model& model, const std::vector<ChargedOrder>& orders);
 
-// The whole right content of `charges`, `paid`, `retry` or `dead-letters`, repeats aside.
+// Returns what `charges`, `paid`, `retry` or `dead-letters` must contain. Repeats are allowed.
 ExpectedTopic expected_in(const std::vector<ChargedOrder>& orders, const std::string& topic);
 
-// The grader ended the run, because a rule had failed for good. The workers could not finish.
+// Whether the grader ended the run because a rule had failed for good, so the workers could not
+// finish.
 bool was_stopped_early(const Model& model);
 
 }  // namespace kraftlab

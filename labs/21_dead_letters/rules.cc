@@ -53,7 +53,9 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-// A worker has the order's second copy. One that makes none, or fetches it late, gets some time.
+// Whether the order waits for its third attempt: it has failed twice, and a worker has fetched its
+// second copy from `retry`. Without such a fetch, half a pause after the second failure counts,
+// too.
 bool is_in_second_pause(const Model& model, const ChargedOrder& order) {
   const Fact& now = model.requests.back();
   const auto failures = order.failures_before(now);
@@ -74,7 +76,7 @@ std::vector<Action> cue(const Model& model) {
   if (!jobs.empty() && std::ranges::count(jobs, nullptr, &Job::commit) == 0) {
     deeds.emplace_back(action::SendList{".later", "orders"});
   }
-  // A list's last order but one stays busy.
+  // The bank stays busy for the second-to-last order of `.later`, and for the first of `.last`.
   const size_t hopeless = model.run.list("orders").size() + model.run.list(".later").size() - 2;
   if (hopeless < orders.size() && is_in_second_pause(model, orders[hopeless])) {
     deeds.emplace_back(action::SendList{".last", "orders"});
@@ -94,7 +96,7 @@ std::vector<Action> cue(const Model& model) {
 
 // Explains a worker that reads nothing after a crash.
 bool diagnose_stalled_join(const Model& model, Finding& finding) {
-  std::map<int, Join> last_joins;  // by program
+  std::map<int, Join> last_joins;  // The key is the program's number.
   for (const Join& join : joins_of(model)) {
     last_joins[join.program] = join;
   }
@@ -111,7 +113,8 @@ bool diagnose_stalled_join(const Model& model, Finding& finding) {
   return false;
 }
 
-// A record whose value is not that of an order or a receipt. Other rules judge an order in the wrong topic.
+// Fails a record whose value is neither an order nor a receipt. Other rules judge an order in the
+// wrong topic.
 std::optional<Finding> foreign_record(const Model& model, const std::vector<ChargedOrder>& orders) {
   for (const std::string topic : {"charges", "retry", "dead-letters", "paid"}) {
     const bool has_receipts = topic == "paid";
@@ -192,8 +195,9 @@ Message header_line(const Record& record, const std::string& name, const std::st
                    shown(right));
 }
 
-// Whatever crashes came between, the first record after a failure counts one attempt more than the
-// record that its worker has read. That is one which was not committed yet.
+// Returns the lowest correct value of the record's header `attempts`. Whatever crashes came
+// between, the first record after a failure counts one attempt more than the uncommitted record
+// that its worker has read.
 int64_t attempts_by_source(const std::vector<Job>& jobs, const ChargedOrder& order,
                            const Record& record) {
   const auto failures = order.failures_before(record);
@@ -226,7 +230,8 @@ int64_t attempts_by_source(const std::vector<Job>& jobs, const ChargedOrder& ord
   return fewest.value_or(0) + 1;
 }
 
-// Of a record in `retry` or `dead-letters`. `expected` is left empty.
+// Checks the headers of a record in `retry` or `dead-letters`. The caller fills in the failure's
+// `expected`.
 std::optional<Failure> wrong_header(const std::vector<Job>& jobs, const ChargedOrder& order,
                                     const Record& record) {
   auto headers = record.headers;
@@ -241,7 +246,8 @@ std::optional<Failure> wrong_header(const std::vector<Job>& jobs, const ChargedO
                    .advice = msg("whoever repairs the order must know why it failed. Put the "
                                  "bank's answer into the header cause")};
   }
-  // A crash repeats attempts that no header has counted.
+  // The header `attempts` may be lower than the number of failures, because a crash repeats
+  // attempts that no header has counted.
   const int64_t most = std::ssize(order.failures_before(record));
   const bool is_last = record.topic == "dead-letters" && !order.is_declined_for(record);
   const int64_t by_source = std::min(attempts_by_source(jobs, order, record), most);
@@ -258,12 +264,14 @@ std::optional<Failure> wrong_header(const std::vector<Job>& jobs, const ChargedO
         order.attempts[1].charge->incarnation != record.incarnation) {
       return Failure{
           .saw = header_line(record, "attempts", std::to_string(least)),
-          .advice = joined({count == 1 ? how_to_count : Message(),  // it may never count
+          // A header of 1 may also mean that the worker never counts.
+          .advice = joined({count == 1 ? how_to_count : Message(),
                             msg("the worker was restarted, and its memory is gone. Take the "
                                 "count from the header attempts of the record in retry")},
                            "; ")};
     }
-    if (is_last && count > 1 && count < attempts_max) {  // a restart has hidden that from rule 5
+    // The worker gave up too early, and a restart has hidden that from rule 21.5.
+    if (is_last && count > 1 && count < attempts_max) {
       return Failure{
           .saw = header_line(record, "attempts", std::to_string(least)),
           .advice = msg("a busy bank may recover. Give up only when attempt {} has failed",
@@ -374,7 +382,8 @@ Finding nothing_else_changes(const Model& model) {
                              .commits = {"orders", "retry"}});
 }
 
-// The run goes on until it shows the work of the earlier steps.
+// Keeps a failure of `check` from ending the run until `has_shown` holds, so that the run still
+// shows the work of the lab's earlier steps.
 template <Finding (*check)(const Model&), bool (*has_shown)(const Model&)>
 Finding final_after(const Model& model) {
   Finding finding = check(model);

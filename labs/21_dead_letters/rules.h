@@ -8,9 +8,9 @@ namespace kraftlab {
 LabCode dead_letters_lab();
 std::span<const StepCheck> dead_letters_step_checks();
 
-// The workers have passed on a declined order, and one that failed in a retry.
+// Whether the workers have passed on both a declined order, and an order that failed in a retry.
 bool has_each_kind_of_failure(const Model& model);
-// An order has had all its attempts, or the workers miscount them.
+// Whether an order has had all its attempts, or the workers miscount them.
 bool has_shown_the_retries(const Model& model);
 
 // For the runs of the lab's earlier versions (earlier_versions.cc).

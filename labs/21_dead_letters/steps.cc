@@ -16,10 +16,10 @@ namespace {
 struct FailedCopy : Record {
   std::string origin;
   std::string refusal;
-  int64_t failures = 0;  // of its order so far
+  int64_t failures = 0;  // How often the bank had refused the order before this record.
   bool is_undisturbed = false;
-  bool is_of_retry = false;  // its writer had read the order from `retry`
-  bool may_be_new = false;   // its writer also reads `orders`
+  bool is_of_retry = false;  // Whether the record's writer had read the order from `retry`.
+  bool may_be_new = false;   // Whether the record's writer also reads `orders`.
 };
 
 bool follows_a_retry(const Model& model, const ChargedOrder& order, const Record& write) {
@@ -58,7 +58,8 @@ Finding failed_orders_are_routed(const Model& model) {
   return met_by(has_each_kind_of_failure(model) ? Witness(copies) : Witness());
 }
 
-// A crash repeats attempts that no header has counted.
+// The header `attempts` may be lower than the number of failures, because a crash repeats attempts
+// that no header has counted.
 bool is_right_header(const FailedCopy& copy, const std::string& name, const std::string& value) {
   if (name == "attempts") {
     const int64_t count = kafka::parse_number<int64_t>(value).value_or(0);

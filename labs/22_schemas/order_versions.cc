@@ -53,7 +53,9 @@ RegistryHistory::RegistryHistory(const Model& model) {
   for (const Record& record : model.log(schemas::usual_topic)) {
     if (!store.apply({record.key.value_or(""), record.value}) ||
         record.offset < std::ssize(model.run.schemas)) {
-      continue;  // the registry skips it, too; or it is the grader's own
+      // The record is invalid, so the registry skips it, too; or the grader wrote it before the
+      // run.
+      continue;
     }
     const schemas::Subject* orders = store.subject(subject);
     level = new_version ? level : &store.level_of(subject);

@@ -18,8 +18,8 @@
 
 namespace kraftlab::order_versions {
 
-// Version 1 has another order of fields, and one whose name is new in each run: only who asks the
-// registry can read it.
+// Version 1 has another order of fields, and a field whose name is new in each run. So only a
+// program that asks the registry can read it.
 inline constexpr std::string_view first_version =
     R"({{"type":"record","name":"Order","namespace":"shop","fields":[)"
     R"({{"name":"amount","type":"long","default":0}},{{"name":"{}","type":"string","default":""}},)"
@@ -30,7 +30,8 @@ inline constexpr std::string_view second_version =
     R"({"name":"amount","type":"long","default":0}]})";
 
 inline constexpr int32_t unknown_id_distance = 1'000'000;
-inline constexpr size_t bytes_cut_off = 5;  // the amount, and a part of the customer
+// A cut order loses its amount, and a part of its customer.
+inline constexpr size_t bytes_cut_off = 5;
 
 inline std::string in_base64(std::string_view bytes) {
   return kafka::to_base64(kafka::bytes_of(bytes));
@@ -76,7 +77,7 @@ class OrderWriter {
     }
   }
 
-  // Alone, and no text: somebody has compressed it.
+  // Writes a record that the grader sends on its own. It looks like gzip, and is not valid text.
   void write_last() { data_.lists[".last"] = {in_base64("\x1f\x8b\x08" + make_.word(9))}; }
 
   // Writes the orders that the learner's shop must send.
@@ -91,7 +92,8 @@ class OrderWriter {
     }
   }
 
-  // Both begin like Avro. The registry lacks the first one's id, and the second ends too early.
+  // Inserts two records that begin like Avro. The registry lacks the first one's schema id, and the
+  // second ends too early.
   void write_corrupt(const std::string& list) {
     const std::string whole = order(1);
     data_.lists[".invoices"].pop_back();

@@ -12,10 +12,11 @@
 
 namespace kraftlab::order_versions {
 
-inline constexpr const char* outage_list = ".outage";  // those orders
+// The orders whose schema the registry refuses.
+inline constexpr const char* outage_list = ".outage";
 inline constexpr const char* refused_id_list = ".refused-id";
 
-// Null if the run has no outage.
+// Returns the fixture that causes the outage, or null if the run has none.
 std::unique_ptr<RunFixture> registry_outage(const FixtureRun& run);
 
 bool has_refused_lookup(const Model& model);

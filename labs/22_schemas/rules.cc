@@ -26,8 +26,8 @@ using Kind = Difference::Kind;
 constexpr int shop = 1;
 constexpr int billing = 2;
 
-// Billing's first start may exit when the registry refuses a lookup. An exit in the error probe is
-// the probe's business.
+// Returns billing's first start if it has exited after the registry refused a lookup, which is
+// allowed. An exit during the error probe is left to the probe.
 const Incarnation* exit_after_refusal(const Model& model) {
   const auto first = std::ranges::find(model.incarnations, billing, &Incarnation::program);
   const bool has_exited = first != model.incarnations.end() &&
@@ -43,12 +43,13 @@ bool has_failed(const Model& model, int program) {
   });
 }
 
-// A new start repeats the work that the old one has not committed.
+// Outputs may repeat if billing has restarted, because a new start repeats the uncommitted work.
 Times times_of_outputs(const Model& model) {
   return exit_after_refusal(model) != nullptr ? Times::AtLeastOnce : Times::ExactlyOnce;
 }
 
-// True if that value is a valid order whose schema the registry has refused.
+// If `value` is a valid order whose schema the registry has refused, explains that in `finding`,
+// and returns true.
 bool diagnose_outage(const Model& model, const std::string& value, Finding& finding) {
   const auto has_value = [&](const std::string& line) { return kafka::from_base64(line) == value; };
   if (!has_refused_lookup(model) || std::ranges::none_of(model.run.list(outage_list), has_value)) {
@@ -66,7 +67,7 @@ std::string field_of(const nlohmann::json& order, const char* name, const std::s
   return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
-// The old producer goes on once the new version is in use.
+// The grader plays the old producer, which sends more orders once the shop has sent its first.
 std::vector<Action> cue(const Model& model) {
   std::vector<Action> due = {action::StartProgram{billing}};
   if (!model.output("orders").empty()) {
@@ -88,7 +89,8 @@ std::vector<Action> cue(const Model& model) {
   return due;
 }
 
-// Empty: it lets no harmful change through.
+// Describes a harmful change of the schema that this compatibility level accepts. Empty if there is
+// none.
 Message harm_allowed_by(const schemas::Level& level) {
   if (!level.is_backward && !level.is_forward) {
     return msg(
@@ -248,14 +250,16 @@ Finding unreadable_is_set_aside(const Model& model) {
                              .times = times_of_outputs(model),
                              .ordering = Ordering::Any};
   const Finding finding = check_topic(model, wanted, expected, diagnose);
-  // A commit that does not wait for the last answer is still to come.
+  // Do not pass before the last write has its response. A program that does not wait for that
+  // response may still commit too early.
   return finding.outcome == Outcome::Pass && !model.end &&
                  model.output("unreadable").back().answered_us == 0
              ? not_reached(expected)
              : finding;
 }
 
-// Every other reader of the new version gives the old orders this currency, whatever billing does.
+// Fails if the new version's default for `currency` is not EUR. Every other reader of that version
+// gives old orders this currency, whatever billing does.
 std::optional<Finding> wrong_default(const RegistryHistory& registry) {
   const schemas::Subject* orders = registry.store.subject(subject);
   const auto* stored = orders != nullptr && !orders->live.empty()
@@ -310,7 +314,8 @@ Finding orders_are_billed(const Model& model) {
     return invoice != invoices.end() ? Effect{"invoices", *invoice}
                                      : Effect{"unreadable", record.value};
   };
-  // A commit at billing's exit explains an invoice that the new start does not write.
+  // Also look for an early commit if billing has exited. A commit at its exit explains an invoice
+  // that the new start does not write.
   const bool has_passed = finding.outcome == Outcome::Pass;
   if (has_passed || exit_after_refusal(model) != nullptr) {
     if (auto early = early_commit(model, "orders", effect_of)) {
@@ -367,7 +372,8 @@ constexpr Rule lab_rules[] = {
 }  // namespace order_versions
 
 LabCode schemas_lab() {
-  // The registry's refusal. Python's urllib and requests report only its status.
+  // A program prints one of these for the registry's refusal. Python's urllib and requests report
+  // only the HTTP status.
   static constexpr auto planned_errors = std::to_array<std::string_view>(
       {"The grader planned this", "HTTP Error 403", "403 Client Error"});
   static constexpr ErrorProbe probe{.rule = "22.6",

@@ -23,7 +23,7 @@
 namespace kraftlab::windows {
 namespace {
 
-// "12:03:25", in UTC.
+// Formats a timestamp like "12:03:25", in UTC.
 std::string time_of_day(int64_t ms) {
   const int64_t seconds = ms / 1000;
   return fmt::format("{:02}:{:02}:{:02}", seconds / 3600 % 24, seconds / 60 % 60, seconds % 60);
@@ -44,7 +44,8 @@ struct Entry {
   Total total;
   WindowedRecord sale;
   int times = 0;
-  bool is_skipped = false;  // it is not late, and the total has a later sale but not this one
+  // Whether the total lacks this sale although the sale is not late, and the total has a later one.
+  bool is_skipped = false;
 };
 
 std::optional<Entry> find_entry(const Model& model,
@@ -69,7 +70,8 @@ bool is_of_first_sales(const Model& model, const WindowedRecord& sale) {
   return sale.offset < std::ssize(model.run.list("sales"));
 }
 
-// It shows that the program has written all that it will about the first minute.
+// Finds a total that counts a sale after the list `sales`. By then, the program has written all
+// that it will about the first minute.
 std::optional<Entry> entry_of_later_sales(const Model& model) {
   return find_entry(model, [&](const Entry& one) {
     return one.times > 0 && !is_of_first_sales(model, one.sale);
@@ -123,7 +125,8 @@ Finding sales_count_in_their_minute(const Model& model) {
 Finding delayed_sale_counts(const Model& model) {
   const Message expected = msg("a sale that comes out of order counts while its window is open");
   const Windowing windows = windowing_of(model.run);
-  const auto is_delayed = [&](const Entry& one) {  // it needs the grace period
+  // Whether the sale came after its window's end, but within the grace period.
+  const auto is_delayed = [&](const Entry& one) {
     return one.sale.stream_time_ms >= one.sale.window_ms + windows.size_ms && !one.sale.is_late &&
            is_of_first_sales(model, one.sale);
   };
@@ -154,7 +157,8 @@ Finding late_sale_is_dropped(const Model& model) {
   const auto counted =
       find_entry(model, [](const Entry& one) { return one.sale.is_late && one.times > 0; });
   if (!counted) {
-    // The total of a sale after the last late one shows this, even if the run gets no further.
+    // The witness is a total that counts a sale after the last late one. It shows that the late
+    // sales were dropped, even if the run gets no further.
     const auto sales = windowed_records(model, "sales");
     const auto late = std::ranges::find_if(sales.rbegin(), sales.rend(), &WindowedRecord::is_late);
     const auto later = find_entry(model, [&](const Entry& one) {
@@ -175,7 +179,8 @@ Finding late_sale_is_dropped(const Model& model) {
       true);
 }
 
-// It has read something other than the sales, or could have kept its state beside an offset.
+// Whether the program can have restored its state from Kafka: it has read a topic besides `sales`,
+// or has committed an offset with metadata.
 bool reads_state(const Model& model, const Record& total) {
   return std::ranges::any_of(model.commits, &Commit::has_metadata) ||
          std::ranges::any_of(model.fetches, [&](const Fetch& fetch) {
@@ -200,7 +205,7 @@ std::optional<Finding> gap_after_restore(const Model& model, const Message& expe
              : std::nullopt;
 }
 
-// Null: none has taken effect.
+// Returns the program's last commit of `sales` that took effect, or null.
 const Commit* last_commit_of_sales(const Model& model) {
   const auto last =
       std::ranges::find_if(model.commits.rbegin(), model.commits.rend(), [](const Commit& one) {
@@ -223,7 +228,8 @@ Finding missing_commit(const Model& model, int64_t count) {
        .advice = msg("old sales are deleted, so a new start cannot read them again. Commit the "
                      "next offset after each sale, also after a late one")});
   finding.headline = msg("the program did not commit the sales that it had read");
-  // Without a total for the next sale, it may not have got as far as that commit.
+  // If no total counts the first uncommitted sale, the program may have stopped reading, and needs
+  // other advice than about commits.
   const auto sales = windowed_records(model, "sales");
   const auto next = last == nullptr
                         ? sales.end()
@@ -244,7 +250,8 @@ Finding sums_survive(const Model& model) {
   if (commit_of_sales(model, count) == nullptr) {
     return missing_commit(model, count);
   }
-  // One of the first sales, in a total that has a sale from that offset on.
+  // Whether the entry is one of the first sales, in a total that also counts a sale at or after
+  // `offset`.
   const auto is_across = [&](const Entry& one, int64_t offset) {
     return is_of_first_sales(model, one.sale) &&
            std::ranges::any_of(one.total.sales,
@@ -318,7 +325,8 @@ Finding no_sale_counts_twice(const Model& model) {
                    has_closing_sales(model) ? Witness(model.crashes) : Witness());
 }
 
-// The first fault between the sale and its total was a rejection, and the program did not exit over it.
+// Blames a rejected write if that was the first fault between the sale and its total, and the
+// program did not exit because of it.
 void diagnose_skipped_rejection(const Model& model, const Entry& gap, Finding& finding) {
   const auto fault = std::ranges::find_if(model.requests, [&](const Fact& one) {
     return gap.sale.frame < one.frame && one.frame < gap.total.record.frame &&

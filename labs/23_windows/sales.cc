@@ -19,12 +19,15 @@
 namespace kraftlab::windows {
 namespace {
 
-constexpr int closing_rounds = 4;  // some programs emit a result only when a later record comes
+// The grader sends closing sales up to so many times, because some programs emit a result only when
+// a later record comes.
+constexpr int closing_rounds = 4;
 constexpr int64_t round_us = 700'000;
 constexpr const char* restart_list = ".restart";
 constexpr const char* slow_restore_list = ".slow-restore";
-// The lists after the first sales, each with the crash before it. The slow restore tests an earlier
-// step than the crashes of `.more`, so a program without transactions must get to it.
+// The lists that follow the first sales, each with the reason for the crash before it, if there is
+// one. The slow restore tests an earlier step than the crashes of `.more`, so it comes first: a
+// program without transactions must get to it.
 constexpr auto waves = std::to_array<std::pair<const char*, const char*>>({
     {restart_list, "its machine is lost"},
     {slow_restore_list, "its next restore is slow"},
@@ -37,7 +40,7 @@ std::string closing_list(int round) {
   return fmt::format(".closing-{}", round);
 }
 
-// Of the first sales and the waves before that one.
+// Counts the sales that the grader sends before the list `wave`.
 int64_t sales_before(const RunData& run, std::string_view wave) {
   int64_t count = std::ssize(run.list("sales"));
   for (const auto& [list, crash] : waves) {
@@ -64,7 +67,8 @@ std::vector<int> digits_of(const Total& total) {
 
 }  // namespace
 
-// The first minute closes at second 90, the second at 150, and the third at 210.
+// The numbers below are seconds of event time. With the grace period, the first minute's window
+// closes at second 90, the second at 150, and the third at 210.
 RunData make_data(uint64_t seed) {
   SalesMaker sales(seed);
   RunData data{.lab = "23", .seed = seed, .lab_version = 5};
@@ -72,11 +76,14 @@ RunData make_data(uint64_t seed) {
   sales.of_each_shop(26, 55);
   sales.of_each_shop(62, 75);
   sales.of_each_shop(84, 88);
-  sales.of_one_shop(5, 40);    // more than the grace behind, but its window is open
-  sales.of_each_shop(90, 90);  // of each, because Quix Streams has a stream time for each key
-  sales.of_one_shop(50, 58);   // late
+  // This sale is more than the grace period behind, but its window is still open.
+  sales.of_one_shop(5, 40);
+  // Each shop gets this sale, because Quix Streams has a stream time for each key.
+  sales.of_each_shop(90, 90);
+  sales.of_one_shop(50, 58);  // This sale is late: its window has just closed.
   sales.of_the_same_shop(65, 80);
-  sales.of_the_same_shop(41, 49);  // late, unless one of those two has moved the stream time back
+  // This sale is late, too, unless a program has let one of the last two move its stream time back.
+  sales.of_the_same_shop(41, 49);
   sales.of_one_shop(120, 121);
   data.lists["sales"] = sales.take();
   sales.of_each_shop(122, 128);
@@ -110,7 +117,8 @@ RunData make_data(uint64_t seed) {
   data.broker["group.streams.heartbeat.interval.ms"] = "400";
   data.broker["group.streams.initial.rebalance.delay.ms"] = "0";
   for (const char* pause : {"log.initial.task.delay.ms", "log.cleaner.backoff.ms"}) {
-    data.broker[pause] = "3600000";  // retention would delete such old records, also in a changelog
+    // Postpone retention, which would delete records with such old timestamps, also in a changelog.
+    data.broker[pause] = "3600000";
   }
   data.together = true;
   data.acts = {{{"WINDOW_MS", "60000"}, {"GRACE_MS", "30000"}}};
@@ -169,7 +177,8 @@ std::vector<Total> totals_of(const Model& model) {
 }
 
 std::optional<WindowedRecord> first_uncounted(const Model& model) {
-  std::map<int64_t, int> times;  // by a sale's offset
+  // How often the latest total counts each sale, by the sale's offset.
+  std::map<int64_t, int> times;
   for (const Total& total : totals_of(model)) {
     for (size_t i = 0; i < total.times.size(); ++i) {
       times[total.sales[i].offset] = total.times[i];

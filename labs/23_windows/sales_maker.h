@@ -17,7 +17,8 @@ namespace kraftlab::windows {
 
 inline constexpr int64_t minute_ms = 60'000;
 
-// Writes the lines "TIMESTAMP SHOP:AMOUNT". Its times are seconds since the story's first minute.
+// Writes the lines "TIMESTAMP SHOP:AMOUNT". Each sale gets a random time between `from` and `to`,
+// which are seconds since the start of the first window.
 class SalesMaker {
  public:
   explicit SalesMaker(uint64_t seed) : make_(seed) {
@@ -47,8 +48,8 @@ class SalesMaker {
   std::vector<std::string> take() { return std::exchange(lines_, {}); }
 
  private:
-  // A shop's first amount is in no other first minute, and in none of its later windows. So a sum
-  // that mixes shops or windows is never mistaken for a sum of one.
+  // Each shop's first amount occurs in no other shop's first minute, and in none of its own later
+  // windows. So a sum that mixes shops or windows is never mistaken for a correct one.
   void add(const std::string& shop, uint64_t ms) {
     const std::vector<int> firsts = {10'000, 100'000, 1'000'000};
     const int own =

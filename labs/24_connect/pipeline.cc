@@ -18,7 +18,8 @@ namespace {
 constexpr std::array part_lists = {"payments", ".more", ".last"};
 constexpr const char* payment_format = R"({"id":"{}","amount":{},"card":"{}"})";
 
-// The sink writes "amount=12", or with a StringConverter the JSON itself.
+// Whether a line of the export has this payment. The sink writes "amount=12", or with a
+// StringConverter the JSON itself.
 bool shows(const std::string& line, const Payment& payment) {
   const std::array forms = {"amount=" + payment.amount, "amount\":" + payment.amount};
   return line.contains(payment.id) && std::ranges::any_of(forms, [&](const std::string& form) {
@@ -32,7 +33,8 @@ bool is_exported(const Model& model, int parts) {
   });
 }
 
-// Of a Java stack trace: Connect's own exception says more than those around it and within it.
+// Extracts the cause from a Java stack trace. It prefers Connect's own exception, which says more
+// than the exceptions around it and within it.
 std::string cause_in(const std::string& trace) {
   constexpr size_t length_max = 200;
   std::string cause = trace.substr(0, trace.find('\n'));

@@ -19,20 +19,22 @@ std::vector<Action> cue(const Model& model);
 
 struct Payment {
   std::string line;
-  std::string id;  // empty: the line is not JSON
+  std::string id;  // It is empty for the line that is not JSON.
   std::string amount;
   std::string card;
-  std::vector<std::string> exported;  // the lines of export.txt that have its id and amount
+  std::vector<std::string> exported;  // The lines of export.txt that have this id and amount.
 };
 
-// Those of the first 1, 2 or 3 parts.
+// Returns the payments in the first `parts` of the input file's three parts.
 std::vector<Payment> payments_of(const Model& model, int parts);
-// How many parts the file should have by now.
+// Returns how many parts the input file should have by now.
 int parts_due(const Model& model);
-// The record in which the source has stored that it has read so many parts; null: none.
+// Returns the record in which the source connector stored its position after so many parts, or
+// null.
 const Record* stored_position(const Model& model, int parts);
 
-// The last status of a failed task, or a dead letter, with the exception that it names.
+// A record in which Connect reports a failed task or a dead letter, with the exception that it
+// names.
 struct Trouble {
   Record record;
   std::string cause;

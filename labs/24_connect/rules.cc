@@ -116,7 +116,8 @@ Finding payments_reach_the_export(const Model& model) {
                                   "errors.tolerance=all, it skips what it cannot convert")});
 }
 
-// A StringConverter hands the sink each line as it is. From JsonConverter, it gets a map.
+// Fails if the export has a line unparsed. A StringConverter hands the sink each line as it is, and
+// JsonConverter hands it a map.
 Finding sink_parses_json(const Model& model) {
   for (const Payment& payment : payments_of(model, 1)) {
     if (std::ranges::count(payment.exported, payment.line) > 0) {
@@ -190,7 +191,8 @@ Finding torn_line_is_a_dead_letter(const Model& model) {
   });
 }
 
-// The records with which a later start has configured connectors: all, or those of a new name.
+// Returns the records with which a restarted worker has configured connectors. With `only_new`, it
+// returns only those of a connector with a new name.
 std::vector<Record> later_connectors(const Model& model, bool only_new) {
   std::set<std::string> known;
   std::vector<Record> found;
@@ -213,7 +215,8 @@ Message advice_on_repeat(const Model& model) {
                    renamed[0].frame, shown(renamed[0].key.value_or("").substr(sizeof "connector")));
 }
 
-// The old connectors go on before `run` has sent its files again, and a new one takes time to begin.
+// Whether it is too early to say that nothing repeats. The old connectors resume before the
+// learner's `run` has sent its configuration again, and a renamed connector takes time to begin.
 bool may_still_repeat(const Model& model) {
   constexpr int64_t quiet_us = 15'000'000;
   return !model.end &&

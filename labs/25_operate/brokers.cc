@@ -15,7 +15,9 @@ namespace kraftlab::operate {
 namespace {
 
 constexpr int64_t second_look_us = 1'500'000;
-constexpr int64_t first_move_us_max = 5'000'000;  // the spared broker may lead no partition
+// The longest wait for a first partition to move. The one broker that the new broker can reach may
+// lead no partition.
+constexpr int64_t first_move_us_max = 5'000'000;
 constexpr int64_t slow_us_max = 20'000'000;
 
 std::set<int> brokers_in(std::string_view list) {
@@ -40,7 +42,8 @@ std::vector<Placement> placements_in(const action::Replicas& survey) {
   return placements;
 }
 
-// Since then, the program has sent a request, and another one some time later.
+// Whether the program has sent a request after `since_us`, and another one some time later. After
+// slow_us_max, it is true anyway.
 bool has_looked_twice(const Model& model, int64_t since_us) {
   int64_t first_us = INT64_MAX;
   for (const Fact& request : model.requests) {
@@ -54,7 +57,8 @@ bool has_looked_twice(const Model& model, int64_t since_us) {
   return !model.requests.empty() && model.requests.back().arrived_us - slow_us_max > since_us;
 }
 
-// The new broker still reaches one that stays, so some partitions have moved long before the others.
+// Cuts a broker off from the other brokers. The new broker keeps its link to one broker that stays,
+// so some partitions finish their move long before the others.
 void cut_off(const Model& model, std::vector<Action>& due, int broker) {
   bool spares_one = broker == variable(model, "NEW_BROKER");
   for (int other = 1; other <= broker_count; ++other) {
@@ -65,8 +69,8 @@ void cut_off(const Model& model, std::vector<Action>& due, int broker) {
   }
 }
 
-// From then on, a look at the cluster shows that it is behind; INT64_MAX: not yet. Of the new broker,
-// the look should also show that some partitions have moved.
+// Returns from when a program can see that this broker is behind, or INT64_MAX if it cannot yet.
+// For the new broker, the program should also see that some partitions have moved.
 int64_t slow_since_us(const Model& model, int broker) {
   if (broker != variable(model, "NEW_BROKER")) {
     return deed_time_us(model, action::RestartNode{broker});

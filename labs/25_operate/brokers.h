@@ -1,8 +1,9 @@
 // Lab 25: the cluster of a run, and what the grader does in it.
 //
-// The program's `lab-node` writes orders into a file, and the grader carries them out. Two brokers are
-// slow followers: the new one, and the first old one that restarts. Each is cut off from other
-// brokers until the program has looked a second time. So a sleep cannot take the place of a wait.
+// The program's `lab-node` writes commands into a file, and the grader carries them out. Two
+// brokers are slow followers: the new one, and the first old one that restarts. Each is cut off
+// from other brokers until the program has checked the cluster a second time. So a sleep cannot
+// take the place of a wait.
 #pragma once
 
 #include <cstdint>
@@ -21,27 +22,28 @@ inline constexpr size_t replica_count = 3;
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
 
-// NEW_BROKER, OLD_BROKER or THROTTLE.
+// Returns the value of the program's variable NEW_BROKER, OLD_BROKER or THROTTLE.
 int variable(const Model& model, const char* name);
 
 struct Placement {
-  std::string partition;  // "orders-0"
+  std::string partition;  // A name such as "orders-0".
   std::set<int> replicas;
   std::set<int> in_sync;
 };
 
-// The grader has stopped or started a broker.
+// One stop or start of a broker, which the grader did for the program.
 struct Step {
   Deed deed;
   int broker = 0;
   bool is_stop = false;
-  std::vector<Placement> before;  // of a stop
+  // For a stop, where each partition's replicas were just before it.
+  std::vector<Placement> before;
 };
 std::vector<Step> steps_of(const Model& model);
 
 // The brokers that run after all steps.
 std::set<int> running_brokers(const Model& model);
-// What the grader found after the program had ended; none: it has not.
+// Returns where the replicas were after the program had ended. Empty until the grader has looked.
 std::vector<Placement> final_placements(const Model& model);
 
 }  // namespace kraftlab::operate

@@ -36,14 +36,15 @@ std::string listed(const std::set<int>& brokers) {
   return fmt::format("{}", fmt::join(brokers, ","));
 }
 
-// A program has not left out a step while it runs, or if the grader stopped it for another mistake.
+// Fails a program that has left out a step. It returns not_reached() instead while the program
+// runs, or if the grader stopped it for another mistake.
 Finding left_out(const Model& model, const Failure& failure) {
   const bool is_over =
       model.end ? std::ranges::none_of(model.end->starts, &Start::stopped) : act_is_over(model, 1);
   return is_over ? fail_with(failure, true) : not_reached(failure.expected);
 }
 
-// Its first move to the new broker; null: none.
+// Returns the topic's first reassignment to the new broker, or null.
 const AdminChange* move_of(const Model& model, const std::string& topic) {
   const auto found = std::ranges::find_if(model.changes, [&](const AdminChange& change) {
     return change.topic == topic && change.took_effect() &&
@@ -75,7 +76,8 @@ Finding new_broker_gets_replicas(const Model& model) {
   return pass_with(expected, {}, moves);
 }
 
-// Of the new broker's copies of the topic when that frame came; none: they are not throttled.
+// Returns the throttle, in bytes a second, of the new broker's copies of the topic at that frame.
+// Empty if they were not throttled.
 std::optional<int> rate_at(const Model& model, const std::string& topic, uint64_t frame) {
   auto settings = model.config_of_broker(std::to_string(variable(model, "NEW_BROKER")), frame);
   settings.merge(model.config_of_broker("", frame));
@@ -84,7 +86,8 @@ std::optional<int> rate_at(const Model& model, const std::string& topic, uint64_
              : number_in(settings[follower_rate], 1, INT_MAX);
 }
 
-// The frame by which the new broker has fetched each partition of this move; UINT64_MAX: it has not.
+// Returns the frame by which the new broker has begun to fetch each partition of this move, or
+// UINT64_MAX.
 uint64_t copied_at(const Model& model, const AdminChange& move) {
   const int newcomer = variable(model, "NEW_BROKER");
   uint64_t last = 0;
@@ -202,7 +205,8 @@ Finding brokers_restart_in_turn(const Model& model) {
                             .advice = msg("call lab-node restart for each, also for the new one")});
   }
   if (final_placements(model).empty()) {
-    // The grader's last survey is still to come, or a failure of another rule has canceled it.
+    // The grader has not yet looked up the replicas for the last time, or a failure of another rule
+    // has canceled that.
     if (!model.end || find_program(model, 1, ProgramState::Is::Ended) != nullptr) {
       return not_reached(expected);
     }
@@ -271,7 +275,9 @@ Finding nothing_else_changes(const Model& model) {
           {.expected = msg("the program changes only what the task names"),
            .saw = msg("frame {} sets {}", change.frame, shown(other->first)),
            .advice = msg("the task does not call for this change: remove it from your program")},
-          act_is_over(model, 1));  // the customers may show what it costs
+          // The failure is final only at the end, so that the customers' orders can show what the
+          // change costs.
+          act_is_over(model, 1));
     }
   }
   return check_scope(model, {.requests = {ApiKey::AlterPartitionReassignments, ApiKey::AlterConfigs,

@@ -25,13 +25,14 @@ Message named(const Record& outcome) {
                               : msg("frame {} refunds the order {}", outcome.frame, id);
 }
 
-// The fault that ended the start before this record's.
+// Describes the fault that ended the start before `incarnation`. Empty if there was none.
 Message last_fault(const Model& model, int incarnation) {
   const Fact* fault = model.fault_of(incarnation - 1);
   return fault != nullptr ? model.fault_line(fault->frame) : Message();
 }
 
-// Its writer was dead, and the next start could not read it yet: the node was still replicating it.
+// Whether the repeat is excused: the writer of `first` had died, and the next start could not read
+// that record yet, because the node was still replicating it.
 bool was_unreadable(const Model& model, const Record& first, const Record& again) {
   return first.transaction < 0 && first.topic == again.topic &&
          again.incarnation > first.incarnation &&
@@ -46,7 +47,8 @@ Message advice_on_state() {
       "the outcome's transaction. Or read shipments and refunds to their ends first");
 }
 
-// A start that repeats its own write knew of that write, whatever its restore has read.
+// Fails an order that is settled twice. If one start wrote both records, the cause is not its
+// restore, because it knew of its own write.
 Failure repeated(const Model& model, const Record& first, const Record& again) {
   const bool has_restarted = again.incarnation != first.incarnation;
   Message advice = msg("a payment can come twice. Remember which orders are settled");
@@ -64,8 +66,9 @@ Failure repeated(const Model& model, const Record& first, const Record& again) {
           .is_diagnosed = !has_restarted};
 }
 
-// After all orders that were due by the end of that wave, and are not refunded. Only the first outcome
-// counts, or a repeated order of a later stage would make an earlier refund look wrong.
+// Returns the item's stock after all orders that were due by the end of `wave`, and are not
+// refunded. Only an order's first outcome counts, or a repeat in a later stage would make an
+// earlier refund look wrong.
 int left_after(const Books& books, const std::string& item, size_t wave) {
   int left = books.delivered.contains(item) ? books.delivered.at(item) : 0;
   for (const auto& [id, order] : books.orders) {
@@ -77,7 +80,7 @@ int left_after(const Books& books, const std::string& item, size_t wave) {
   return left;
 }
 
-// For the outcome of an order that is not paid.
+// Advises a shop that has shipped or refunded an order that is not paid.
 Message advice_on_payment(const Model& model, const Record& outcome) {
   const auto payment = std::ranges::find_if(model.records, [&](const Record& one) {
     return one.topic == "payments" && one.key == outcome.key && one.transaction >= 0 &&
@@ -140,7 +143,7 @@ std::optional<Failure> wrong_outcome(const Model& model, const Books& books, con
   return std::nullopt;
 }
 
-// The start that first got this record; -1: none has.
+// Returns the index of the start that first got this record, or -1 if none has.
 int first_reader(const Model& model, const Record& input) {
   const auto fetches = model.fetches_from(input.topic);
   const auto found =
@@ -169,7 +172,7 @@ Finding unsettled(const Model& model, const Books& books, const Order& order,
   if (last != model.records.rend() && last->fate == Fate::Truncated && last->acks != -1) {
     finding.saw = msg("{}, but only the node that died had that record", named(*last));
     finding.advice = msg("wait for the other replicas: set {}", terms::acks_all);
-    finding.final = true;  // a restart could hide it
+    finding.final = true;  // A restart could settle the order again, and hide the loss.
   } else if (last != model.records.rend() && !has_waited) {
     finding.saw = msg("{}, but that record was not committed, and no other came", named(*last));
     finding.advice =

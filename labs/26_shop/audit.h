@@ -13,8 +13,8 @@ struct Violation {
   Finding finding;
 };
 
-// The first shipment or refund that is wrong; else a state that is read too early or kept on one node;
-// else the first paid order that has neither.
+// Returns the first violation, if there is one. It looks for a wrong shipment or refund, then for
+// state that is read too early or kept on one node, and then for a paid order that is not settled.
 std::optional<Violation> audit(const Model& model, const Books& books);
 
 }  // namespace kraftlab::shop

@@ -39,11 +39,11 @@ void WaveWriter::add_first_waves() {
   const std::string unpaid = pay(place(plenty_, 4), "declined");
   data_.lists[aborted_payments()] = {unpaid + ":paid"};
   pay(declined);
-  pay(first);  // it is shipped by now, in whichever order the shop read its topics
+  pay(first);  // This order is shipped by now, in whichever order the shop read its topics.
   place(plenty_, 1, early);
   buy_some(plenty_);
   next_wave();
-  place(scarce_, 3);  // it is never paid, so it holds nothing
+  place(scarce_, 3);  // This order is never paid, so it must not reserve any stock.
   buy(scarce_, few_ - 3);
   const std::string refunded = buy(scarce_, 4);
   buy(scarce_, 2);
@@ -58,7 +58,8 @@ void WaveWriter::add_first_waves() {
   buy_some(plenty_);
   next_wave();
   pay(refunded);
-  buy(remembered_, 2);  // exactly what is left, if no crash has counted a shipment twice
+  // This is exactly what is left, unless a crash has made the shop count a shipment twice.
+  buy(remembered_, 2);
 }
 
 void WaveWriter::add_two_waves(const std::string& item) {
@@ -75,7 +76,8 @@ void WaveWriter::add_probe_waves() {
   next_wave();
   buy(probed_, few_);
   next_wave();
-  buy_some(plenty_);  // first, so that a stock that seems empty gives a wrong refund
+  // These come first, so that a shop whose stock seems empty gives a wrong refund.
+  buy_some(plenty_);
   buy(probed_, 1);
 }
 

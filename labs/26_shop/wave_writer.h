@@ -41,13 +41,13 @@ class WaveWriter {
 
   WordMaker& make_;
   RunData& data_;
-  std::string plenty_;      // the item that never runs out
-  std::string scarce_;      // the item that runs out before the crashes
-  std::string remembered_;  // the item that runs out during the crashes
+  std::string plenty_;      // The item that never runs out.
+  std::string scarce_;      // The item that runs out before the crashes.
+  std::string remembered_;  // The item that runs out during the crashes.
   std::string probed_;
-  uint64_t few_ = 0;   // the stock of scarce_, and what the probe finds left of probed_
-  uint64_t some_ = 0;  // the stock of remembered_
-  std::map<std::string, uint64_t> ordered_;  // the units so far, by item
+  uint64_t few_ = 0;  // The stock of scarce_, and the units of probed_ that are left for the probe.
+  uint64_t some_ = 0;                        // The stock of remembered_.
+  std::map<std::string, uint64_t> ordered_;  // The units that were ordered so far, by item.
   size_t wave_ = 0;
 };
 

@@ -28,7 +28,9 @@ int doomed_node(const RunData& run) {
   return number_in(run.list(".doomed").at(0), 1, INT_MAX).value_or(1);
 }
 
-// A shop that reads its topics one after another waits for each delay, so only the first is a whole hold.
+// Returns the faults that delay a restart's first fetch of each topic of its state. A shop that
+// reads its topics one after another waits for each delay, so only the first delay is a whole
+// hold_ms.
 std::vector<Action> slow_reads(const Model& model, uint64_t before_frame) {
   std::vector<Action> due;
   for (const RestoredTopic& topic : restored_topics(model, {"orders", "payments"}, before_frame)) {
@@ -37,15 +39,17 @@ std::vector<Action> slow_reads(const Model& model, uint64_t before_frame) {
   return due;
 }
 
-// It has acknowledged a record that no other node has, or the shop has had time to try.
+// Whether to kill the node that is cut off: it has acknowledged the wave's outcomes, which no other
+// node has, or the shop has had time to try.
 bool is_time_to_kill(const Model& model, const Books& books) {
   const int64_t began_us = model.requests.at(books.waves.at(wave_of_the_cut) - 1).arrived_us;
   return books.first_unsettled() == nullptr ||
          model.requests.back().arrived_us > began_us + cut_us_max;
 }
 
-// An order whose response was lost looks settled, but the shop may be about to write it again. A crash
-// or a cut would hide that repeat. A shop need not retry, so the grader waits only for one hold.
+// An order whose response was lost looks settled, but the shop may be about to write it again. A
+// crash or a cut would hide that repeat. A shop need not retry, so the grader waits only for
+// hold_ms.
 bool awaits_retry(const Model& model) {
   return std::ranges::any_of(model.records, [&](const Record& lost) {
     const auto is_retry = [&](const Record& one) {
@@ -121,12 +125,14 @@ std::vector<Action> cue(const Model& model) {
   const std::vector<std::string>& faults = model.run.faults;
   std::vector<Action> due;
   if (next == wave_of_the_abort && model.run.lists.contains(aborted_payments())) {
-    // First, so that a shop has passed it when the wave is settled, and the topic ends with a record.
+    // The aborted payment comes first, so that a shop has read past it when the wave is settled,
+    // and the topic ends with a committed record.
     due = {action::SendList{.list = aborted_payments(), .topic = "payments"}};
   } else if (next == first_wave_of_crashes) {
     due = {action::AddFault{faults.at(0)}};
   } else if (next == first_wave_of_errors) {
-    // Alone: a crash or a rejection would stop a commit that runs ahead of the held write.
+    // The held error is the only fault of this wave. A crash or a rejection would stop a commit
+    // that runs ahead of the held write.
     due = {action::RemoveFault{faults.at(0)}, action::AddFault{faults.at(1)}};
   } else if (next == first_wave_of_errors + 1) {
     due = {action::AddFault{faults.at(2)}};
@@ -134,7 +140,8 @@ std::vector<Action> cue(const Model& model) {
     due = {action::RemoveFault{faults.at(1)}, action::RemoveFault{faults.at(2)},
            action::AddFault{faults.at(3)}, action::AddFault{faults.at(4)}};
   } else if (next == first_probe + 1) {
-    // These are not among the faults that must fire: a shop need not read a topic again.
+    // The run's data does not list these delays, because they need not fire: a shop may not read a
+    // topic again.
     due = slow_reads(model, books.waves.back());
     due.emplace_back(action::CrashProgram{.program = 1, .why = "its next start reads slowly"});
   } else if (next == wave_of_the_cut) {
