@@ -28,7 +28,7 @@ OTHER_CHANGES = {
 def ids_by_name() -> dict[str, str]:
     listed = subprocess.run([PROGRAM, "list", "--json"], stdout=subprocess.PIPE, check=False)
     if listed.returncode:
-        sys.exit(1)  # it has said why
+        sys.exit(1)  # The program has printed its error.
     return {lab["name"]: lab["lab"] for lab in json.loads(listed.stdout)["labs"]}
 
 
@@ -65,21 +65,21 @@ def create(name: str) -> None:
 
 
 def find(wanted: str) -> tuple[str, Path, str]:
-    """The lab's id, its folder, and its lab.toml as JSON text. Only the program reads TOML, within its limits."""
+    """Returns the lab's id, folder, and lab.toml as JSON text. It asks the program, whose TOML reader has limits."""
     found = subprocess.run([PROGRAM, "_lab", wanted], stdout=subprocess.PIPE, check=False)
     if found.returncode:
-        sys.exit(1)  # it has said why
+        sys.exit(1)  # The program has printed its error.
     lab = json.loads(found.stdout)
     return lab["id"], Path(lab["folder"]), lab["declaration"]
 
 
 def grade(number: str, solution: Path, seed: int) -> tuple[str, str]:
-    """The outcome with its rule, and its explanation."""
+    """Grades a solution. Returns its outcome, such as "FAIL 50.2", and an explanation."""
     command = [str(PROGRAM), "grade", number, "--json", "--seed", str(seed), "--solution", str(solution)]
     done = subprocess.run(command, stdout=subprocess.PIPE, check=False)
     verdict = json.loads(done.stdout or "{}")
     if "outcome" not in verdict:
-        sys.exit(1)  # it has said why
+        sys.exit(1)  # The program has printed its error.
     failed = next((one for one in verdict["findings"] if one["outcome"] == "FAIL"), None)
     if failed is None or verdict["outcome"] != "FAIL":
         return verdict["outcome"], verdict["trouble"]
@@ -89,7 +89,7 @@ def grade(number: str, solution: Path, seed: int) -> tuple[str, str]:
 
 
 def solutions_of(folder: Path) -> Iterator[tuple[Path, str]]:
-    """Each with the beginning of the outcome that it must get."""
+    """Yields each starter and solution, with the beginning of the outcome that it must get."""
     for pattern in ("app/run", "app/*/run", "author/*/run", "author/*.patch"):
         for file in sorted(folder.glob(pattern)):
             solution = file.parent if file.name == "run" else file
@@ -99,7 +99,7 @@ def solutions_of(folder: Path) -> Iterator[tuple[Path, str]]:
 
 
 def what_would_catch(needs: list[str], declared: str) -> str:
-    """For a surviving mutant, from the words of lab.toml that it needs."""
+    """Says what the lab must add to catch a surviving mutant. `needs` has the words of lab.toml that catch it."""
     changes = [OTHER_CHANGES.get(need, f'the fault "{need}"') for need in needs if f'"{need}"' not in declared]
     if changes:
         return f"To catch it, add {' and '.join(changes)}."
@@ -127,7 +127,7 @@ def report_mutants(number: str, folder: Path, declared: str, seed: int) -> None:
 def check_questions(number: str) -> None:
     done = subprocess.run([PROGRAM, "quiz", number, "--json"], stdout=subprocess.PIPE, check=False)
     if done.returncode:
-        sys.exit(1)  # it has said why
+        sys.exit(1)  # The program has printed its error.
     if count := json.loads(done.stdout)["count"]:
         print(f"{'ok':9}{'questions.toml':40}questions: {count}", flush=True)
 

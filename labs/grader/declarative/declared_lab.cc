@@ -22,10 +22,12 @@
 namespace kraftlab::declarative {
 namespace {
 
-constexpr const char* task_list = ".task";  // two texts of JSON: the task, and its inputs
+// This list has two JSON texts: the task, and its inputs.
+constexpr const char* task_list = ".task";
 
 std::string run_generator(const std::filesystem::path& program, uint64_t seed) {
-  constexpr std::chrono::seconds time_max{60};  // a busy machine must not reach it
+  // The limit is so high that a busy machine does not reach it.
+  constexpr std::chrono::seconds time_max{60};
   constexpr size_t bytes_max = 1 << 20;
   if (const auto startable = is_startable(program); !startable) {
     throw std::invalid_argument(startable.error().message);
@@ -58,7 +60,8 @@ RunData generate_data(const LabFiles& lab, Task task, uint64_t seed) {
   if (run_generator(program, seed) != inputs) {
     throw std::invalid_argument(name + " differs between two runs; draw all data from the seed");
   }
-  // Without the texts, whose correction must not turn earlier runs into forgeries.
+  // The evidence gets no titles, because the correction of a title must not make earlier runs look
+  // forged.
   nlohmann::json declared = parse_json(lab.declaration);
   for (auto& stage : declared["stages"]) {
     stage["title"] = "";
@@ -71,7 +74,8 @@ RunData generate_data(const LabFiles& lab, Task task, uint64_t seed) {
   return data;
 }
 
-// A live run is judged many times.
+// Parses the task in a run's data. It caches the last result, because a live run is judged many
+// times.
 const Task& task_of(const RunData& run) {
   thread_local std::vector<std::string> parsed;
   thread_local Task task;
@@ -84,7 +88,7 @@ const Task& task_of(const RunData& run) {
   return task;
 }
 
-// No wave begins after a violation, so that belongs to the current stage.
+// No wave begins after a violation, so a violation always belongs to the current stage.
 Finding judge_stage(const Model& model, size_t stage) {
   const Task& task = task_of(model.run);
   const std::vector<Wave> waves = waves_of(task);
@@ -125,7 +129,8 @@ std::vector<Action> cue(const Model& model) {
   return due_actions(task_of(model.run), model, !first_violation(task_of(model.run), model));
 }
 
-// It owns the texts that its LabCode points to.
+// Builds the LabCode of one declarative lab, and owns the rules and texts that the LabCode points
+// to.
 class DeclaredLab {
  public:
   explicit DeclaredLab(LabFiles files)
@@ -170,7 +175,8 @@ class DeclaredLab {
     return latest_;
   }
 
-  // Without that version's files, it is today's data, and the run counts as one of another task.
+  // Generates the data with the files in earlier/VERSION. Without that folder, it returns the
+  // current data, and the run counts as one of an earlier task.
   RunData earlier_data_of(uint64_t seed, int version) {
     const auto folder = files_.folder / "earlier" / std::to_string(version);
     if (!std::filesystem::exists(folder)) {
@@ -194,7 +200,8 @@ class DeclaredLab {
 }  // namespace
 
 const LabCode* find_declared_lab(std::string_view id) {
-  static const auto catalog = load_catalog(Places().labs());  // each command reports its error
+  // Each command loads the catalog itself, and reports an error in it.
+  static const auto catalog = load_catalog(Places().labs());
   static std::map<std::string, DeclaredLab> known;
   const LabFiles* lab = catalog ? find_by_name(*catalog, std::string(id)) : nullptr;
   return lab != nullptr && lab->id == id && !lab->declaration.empty()

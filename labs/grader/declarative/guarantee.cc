@@ -66,7 +66,7 @@ ExpectedTopic expected_in(const std::string& topic, const Task& task, Waves wave
   return expected;
 }
 
-// Whether its sender had fetched an aborted record of the same key, without read_committed.
+// Whether the program had fetched an aborted record with this output's key, without read_committed.
 bool follows_aborted_input(const Model& model, const Record& output) {
   return std::ranges::any_of(model.records, [&](const Record& input) {
     return input.fate == Fate::Aborted && !input.by_program() && input.key == output.key &&
@@ -88,7 +88,8 @@ Message advice_for_repeat(const Record& first, const Record& again) {
              : msg("send each value only once");
 }
 
-// Empty unless the record differs from an expected one only in its headers.
+// Names the header that the record needs, if it differs from an expected record only in its
+// headers.
 Message advice_for_headers(const ExpectedTopic& wanted, const Record& record) {
   for (const ExpectedRecord& listed : wanted.records) {
     for (const auto& [name, value] : listed.headers) {
@@ -102,7 +103,8 @@ Message advice_for_headers(const ExpectedTopic& wanted, const Record& record) {
   return {};
 }
 
-// The last crash or planned error of the current stage before that frame; null: none.
+// Returns the last request of the current stage before `frame` that met a crash or a planned error,
+// or null.
 const Fact* fault_before(const Model& model, Frame frame) {
   const uint64_t stage_began = frame_before_stage(model);
   for (uint64_t before = frame - 1; before > stage_began; --before) {
@@ -115,7 +117,8 @@ const Fact* fault_before(const Model& model, Frame frame) {
   return nullptr;
 }
 
-// What the recording shows of the state from which the program made a wrong value after a fault.
+// Advises a program that wrote a wrong value after a fault, from what the evidence shows of its
+// state.
 Message state_after(const Model& model, const Fact& fault, const Record& wrong) {
   if (fault.incarnation == wrong.incarnation) {
     return fault.is_dropped
@@ -183,7 +186,7 @@ Finding check_values(const Model& model, const ExpectedTopic& wanted, const Mess
   });
 }
 
-// A wrong record may be a correct one in the wrong topic.
+// If the finding's wrong record belongs in another topic, names that topic in the advice.
 void note_other_topic(Waves waves, Finding& finding) {
   std::set<std::string> topics;
   for (const Wave& wave : waves) {
@@ -200,7 +203,8 @@ void note_other_topic(Waves waves, Finding& finding) {
   }
 }
 
-// A permitted repeat looks like a later, equal output. So only the first of equal outputs has an order.
+// Where repeats are allowed, a repeat looks like a later, equal output. So only the first of
+// several equal outputs must be in order.
 Finding check_outputs(const Model& model, ExpectedTopic wanted) {
   if (wanted.times == Times::ExactlyOnce) {
     return check_values(model, wanted, msg("{} has each output exactly once", wanted.topic));
@@ -235,7 +239,8 @@ std::optional<Finding> scattered_key(const Model& model, const std::string& topi
   return std::nullopt;
 }
 
-// An input that is listed twice is left out, because it is not known which one a record is.
+// Fails a commit that comes before its input's outputs are stored. It skips an input that the task
+// lists twice, because a record could be either of the two.
 std::optional<Finding> commit_before_output(const Model& model, const std::string& topic,
                                             Waves waves) {
   using Bytes = std::optional<std::string>;
@@ -261,7 +266,8 @@ std::optional<Finding> commit_before_output(const Model& model, const std::strin
   return found;
 }
 
-// Where repeats are allowed, the outputs alone would pass a program that repeats all of its work.
+// Fails a service that commits no offsets, or whose instances do not share a group. Where repeats
+// are allowed, the outputs alone would pass a program that repeats all of its work.
 std::optional<Finding> unshared_progress(const Task& task, const Model& model) {
   const auto commit = std::ranges::find_if(
       model.commits, [](const Commit& one) { return one.by_program() && one.effective != 0; });

@@ -6,7 +6,7 @@
 
 namespace kraftlab::declarative {
 
-// The first thing that is wrong, or that is still missing.
+// Returns the first finding about an output or commit that is wrong, or that is still missing.
 std::optional<Finding> first_violation(const Task& task, const Model& model);
 
 }  // namespace kraftlab::declarative

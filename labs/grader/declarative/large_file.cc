@@ -18,17 +18,18 @@
 namespace kraftlab::declarative {
 namespace {
 
-// The most that librdkafka and franz-go put into one batch by default. Other clients put fewer.
+// librdkafka and franz-go put at most so many records into one batch by default. Other clients put
+// fewer.
 constexpr int repeated_lines = 10'000;
 
-// The number of stages if none has the fault.
+// Returns the index of the stage with the fault large-file, or the number of stages if none has it.
 size_t large_file_stage(const Task& task) {
   const auto found = std::ranges::find_if(
       task.stages, [](const Stage& one) { return one.faults.contains("large-file"); });
   return static_cast<size_t>(found - task.stages.begin());
 }
 
-// The line that the file repeats, and its last line.
+// Returns two inputs: the line that the large file repeats, and the file's last line.
 std::pair<const Input*, const Input*> large_file_lines(const Task& task) {
   const std::vector<Input>& inputs = task.stages.at(large_file_stage(task)).inputs;
   for (auto first = inputs.begin(); first != inputs.end(); ++first) {
@@ -52,7 +53,8 @@ bool has_large_file_begun(const Task& task, const Model& model) {
   return program != 0 && std::ranges::count(model.incarnations, program, &Incarnation::program) > 0;
 }
 
-// A transaction fails as a whole, so its records cannot overtake each other.
+// Whether the program has sent two records of one key in one request. Transactions do not count:
+// they fail as a whole, so their records cannot overtake each other.
 bool batches_one_key(const Model& model, int program) {
   std::set<std::tuple<uint64_t, std::string, std::optional<std::string>>> seen;
   return std::ranges::any_of(model.records, [&](const Record& one) {
@@ -61,8 +63,9 @@ bool batches_one_key(const Model& model, int program) {
   });
 }
 
-// A long request is not recorded in full. But the broker rejects only batches without the last line,
-// so a write that it stores between two rejections has that line.
+// Finds the write that stored the file's last line. A long request is not recorded in full. But the
+// broker rejects only batches without the last line, so a write that it stores between two
+// rejections has that line.
 std::vector<Fact>::const_iterator write_of_last_line(const Task& task, const Model& model,
                                                      const std::vector<Fact>& writes) {
   const TaskRecord& last = large_file_lines(task).second->outputs[0];
@@ -176,7 +179,7 @@ std::optional<Finding> check_without_large_file(
   Model rest = model;
   std::erase_if(rest.records, [&](const Record& one) { return one.program == program; });
   for (Transaction& transaction : rest.transactions) {
-    transaction.records.clear();  // they were positions in the records
+    transaction.records.clear();  // These were indexes of `records`, and are no longer valid.
   }
   for (Exchange& exchange : rest.exchanges) {
     exchange.cut = exchange.cut && model.fact_of(exchange).program != program;

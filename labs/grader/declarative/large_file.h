@@ -21,13 +21,15 @@
 
 namespace kraftlab::declarative {
 
-// The number of that start, which is also its STAGE. 0: the task has no such fault.
+// Returns the number of the program that gets the large file, which is also its STAGE. Returns 0 if
+// the task has no such fault.
 int large_file_program(const Task& task);
 
-// Throws std::invalid_argument if the stage has no two lines that can make the file.
+// Returns the large file. Throws std::invalid_argument if the stage has no two lines that can make
+// it.
 BinaryFiles large_file_of(const Task& task);
 
-// The start is needed, and has not ended.
+// Whether the job must get the large file, and has not yet finished with it.
 bool awaits_large_file(const Task& task, const Model& model);
 void begin_large_file(const Task& task, std::vector<Action>& due);
 

@@ -19,9 +19,11 @@
 namespace kraftlab::declarative {
 namespace {
 
-constexpr int output_leader = 1;  // of several brokers, it has nothing but the outputs
+// This broker leads the output topics. If there are several brokers, it has no other replicas.
+constexpr int output_leader = 1;
 
-// How the evidence records the start of each wave but the first. Stored runs have this format.
+// The evidence marks the start of each wave but the first with a note in this format. Stored runs
+// have these words, so they must not change.
 constexpr const char* wave_format = "stage {}, input {}";
 
 bool begins_wave(const Deed& deed) {
@@ -36,7 +38,7 @@ std::string encoded(const std::optional<std::string>& text) {
   return text ? kafka::to_base64(std::vector<uint8_t>(text->begin(), text->end())) : "-";
 }
 
-// In the form of a TopicPlan's lines.
+// Encodes an input as a line for a TopicPlan with `in_base64`.
 std::string line_of(const Input& input, bool is_keyed) {
   std::string line = (is_keyed ? encoded(input.key) + ":" : "") + encoded(input.value);
   for (const auto& [name, value] : input.headers) {
@@ -63,8 +65,9 @@ std::set<std::string> topics_written_in(const Stage& stage) {
   return written;
 }
 
-// In the words of broker/evidence/faults.h. The run's data lists them without `rejection_end`, because
-// that data must stay the same for a teacher's lab whose version is the same.
+// Returns a stage's faults in the syntax of broker/evidence/faults.h. The run's data lists them
+// without `rejection_end`, because that data must stay the same for a teacher's lab whose version
+// is the same.
 std::vector<std::string> broker_faults(const Task& task, const Stage& stage,
                                        const std::string& rejection_end = rejection_options(0)) {
   const std::set<std::string> written = topics_written_in(stage);
@@ -148,9 +151,10 @@ void cut_leader(const Task& task, std::vector<Action>& due) {
   }
 }
 
-// The leader dies with a write that it cannot replicate. Without its followers, it could not end an
-// earlier transaction, so a transactional producer would never get to that write. Such a producer
-// always has acks=all, and so it is enough that the leader dies before its response.
+// The leader must die with a write that it has not replicated, so it is cut off first. A leader
+// that is cut off cannot end an earlier transaction, so a transactional producer would never get to
+// that write. Such a producer always has acks=all, so for it the leader only holds its response
+// until it dies.
 void prepare_leader_death(const Task& task, const Model& model, std::vector<Action>& due) {
   if (uses_transactions(model)) {
     due.emplace_back(action::AddFault{held_until_death(task)});
@@ -167,7 +171,8 @@ void kill_leader_at_its_write(const Task& task, const Model& model, std::vector<
                (record.arrived_us > cut_us || model.exchanges.at(record.frame - 1).fault == held);
       })) {
     if (cut_us == INT64_MAX) {
-      due.emplace_back(action::RemoveFault{held});  // or the next leader would hold a write, too
+      // Otherwise the next leader would hold a write, too.
+      due.emplace_back(action::RemoveFault{held});
     }
     cut_leader(task, due);
     due.emplace_back(action::KillNode{output_leader});
@@ -192,8 +197,9 @@ void begin_stage(const Task& task, const Model& model, size_t number, std::vecto
   }
 }
 
-// The first instance gets this wave just before the others take partitions from it. Its write is slow,
-// so the work is pending whether it waits in a buffer or for its confirmation.
+// The first instance gets this wave just before the others take partitions from it. The broker
+// delays its write, so the work is still pending at the rebalance, whether it waits in a buffer or
+// for its confirmation.
 void hold_for_rebalance(const Task& task, const Wave& wave, std::vector<Action>& due) {
   const auto first =
       std::ranges::find_if(wave.inputs, [](const Input& input) { return !input.outputs.empty(); });
@@ -202,14 +208,17 @@ void hold_for_rebalance(const Task& task, const Wave& wave, std::vector<Action>&
       fmt::format("delay Produce of {} at request 1 after 900 ms", first->outputs[0].topic)});
 }
 
-// It needs two waves in which no other fault restarts the program.
+// Whether the takeover (takeover.h) begins with this wave. It is the second wave of a stage whose
+// only fault is crash, because a takeover needs two waves in which no other fault restarts the
+// program.
 bool begins_takeover(const Task& task, const std::vector<Wave>& waves, size_t wave) {
   const size_t stage = waves[wave].stage;
   return task.stages[stage].faults == std::set<std::string>{"crash"} &&
          waves[wave - 1].stage == stage && waves[wave - 2].stage != stage;
 }
 
-// As TOPIC-N. Empty if the program has not yet shown where it writes that key.
+// Returns the partition that will get this output, as TOPIC-N. Empty if the program has not yet
+// shown where it writes that key.
 std::string partition_for(const Task& task, const Model& model, const TaskRecord& output) {
   const auto earlier = std::ranges::find_if(model.records, [&](const Record& one) {
     return one.by_program() && one.topic == output.topic &&
@@ -219,8 +228,9 @@ std::string partition_for(const Task& task, const Model& model, const TaskRecord
                                         : "";
 }
 
-// Ends an error of Produce. The wave's last output is spared, so a program's last result is a success.
-// A job's planned error is about one topic.
+// Returns the words that limit a fault `error ... Produce` to one partition. They spare the
+// partition of the wave's last output, so that a program's last result is a success. A job's fault
+// covers only one topic.
 std::string in_one_partition(const Task& task, const Model& model, const Wave& wave) {
   const std::string first_topic = *topics_written_in(task.stages[wave.stage]).begin();
   std::set<std::string> rejectable;
@@ -269,7 +279,8 @@ void change_faults(const Task& task, const Model& model, const std::vector<Wave>
     }
   }
   for (const std::string& fault : faults) {
-    due.emplace_back(action::AddFault{fault});  // the grader does each action only once
+    // A fault of an earlier wave is not added again, because the grader does each action only once.
+    due.emplace_back(action::AddFault{fault});
   }
 }
 

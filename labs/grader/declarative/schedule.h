@@ -25,16 +25,18 @@ uint64_t frame_before_stage(const Model& model);
 // Returns the exit status of a program's first start. It is empty until that start has ended.
 std::optional<int> exit_status_of(const Model& model, int program);
 
-// Adds the nodes, topics, inputs and faults.
+// Adds the task's nodes, topics, inputs and faults to `data`.
 void plan_run(const Task& task, RunData& data);
 
-// In a stage with leader-death, until another broker leads every output partition.
+// Whether the leader of the outputs is cut off, and some of its partitions have no new leader yet.
 bool awaits_failover(const Task& task, const Model& model);
 
-// A response that a fault delays is still due. Until it comes, a program can commit too early.
+// Whether a response that a fault delays is still due. Until it comes, a program can commit too
+// early.
 bool awaits_response(const Model& model);
 
-// `is_complete`: the outputs of the current wave are right.
+// Returns the grader's actions for the run so far. `is_complete` says that the outputs of the
+// current wave are correct.
 std::vector<Action> due_actions(const Task& task, const Model& model, bool is_complete);
 
 }  // namespace kraftlab::declarative

@@ -15,7 +15,8 @@
 namespace kraftlab::declarative {
 namespace {
 
-constexpr int64_t restore_turn_us = 2'000'000;  // to finish a restore after its slow fetch
+// The time that a program gets to finish its restore after its slow fetch.
+constexpr int64_t restore_turn_us = 2'000'000;
 
 std::set<std::string> state_topics(const Task& task, const Model& model) {
   std::set<std::string> topics;
@@ -27,7 +28,8 @@ std::set<std::string> state_topics(const Task& task, const Model& model) {
   return topics;
 }
 
-// Only the requests before that frame count, so that each look at the run gives the same delays.
+// Restarts the program, and delays its first fetch of each state topic. Only the requests before
+// `before_frame` decide the delays, so that each call gives the same actions.
 void replace_program(const Task& task, const Model& model, uint64_t before_frame,
                      std::vector<Action>& due) {
   const std::vector<RestoredTopic> restored = restored_topics(model, {}, before_frame);
@@ -43,7 +45,7 @@ bool is_slow_fetch(const Model& model, const Fact& request) {
   return plan.action == FaultAction::Delay && plan.api == kafka::ApiKey::Fetch;
 }
 
-// Null: the stalled commit has none.
+// Returns the transaction that the stalled commit would end, or null.
 const Transaction* transaction_of(const Model& model, const StalledCommit& commit) {
   auto latest_first = model.transactions | std::views::reverse;
   const auto found = std::ranges::find_if(latest_first, [&](const Transaction& one) {
@@ -52,7 +54,8 @@ const Transaction* transaction_of(const Model& model, const StalledCommit& commi
   return found != latest_first.end() ? &*found : nullptr;
 }
 
-// A successor that waits for the old transaction keeps sending requests, and these tell the time.
+// Whether the restarted program has had time to restore its state. One that waits for the old
+// transaction keeps sending requests, and their arrival times serve as the clock.
 bool has_had_its_turn(const Model& model, const StalledCommit& commit) {
   const int successor = static_cast<int>(model.incarnations.size()) - 1;
   int64_t end_us = 0;
@@ -65,7 +68,7 @@ bool has_had_its_turn(const Model& model, const StalledCommit& commit) {
     if (is_slow_fetch(model, request)) {
       const int64_t delay_ms = model.exchanges.at(request.frame - 1).fault.plan().after_ms;
       end_us = now_us + (delay_ms * 1000) + restore_turn_us;
-    } else if (end_us == 0) {  // it may wait before it fetches
+    } else if (end_us == 0) {  // The program may wait for a while before it fetches its state.
       end_us = now_us + timer_pause_us;
     }
   }

@@ -20,11 +20,13 @@
 
 namespace kraftlab::declarative {
 
-// Both add to `due`. The second returns whether the old commit is still to arrive.
+// Both functions add their actions to `due`. continue_takeover() returns whether the killed
+// program's commit has yet to arrive.
 void begin_takeover(const Task& task, const Model& model, std::vector<Action>& due);
 bool continue_takeover(const Task& task, const Model& model, std::vector<Action>& due);
 
-// The failure of a program that restores before it fences (restores.h), in a run with a takeover.
+// In a run with a takeover, fails a program that restores its state before it fences its
+// predecessor (restores.h).
 std::optional<Finding> unfenced_restore(const Model& model);
 
 // Explains a wrong output of the successor, if the model shows the cause.

@@ -16,7 +16,7 @@ namespace {
 
 using Names = std::vector<std::string>;
 
-// A value that knows its place, for error messages.
+// A JSON value with its file and its path, which error messages name.
 struct Field {
   nlohmann::json value;
   std::string file;
@@ -56,7 +56,7 @@ struct Field {
     return value;
   }
 
-  // None: null.
+  // Returns the bytes of a key, value or header. JSON's null gives an empty optional.
   [[nodiscard]] std::optional<std::string> bytes() const {
     if (value.is_null() || value.is_string()) {
       return value.is_null() ? std::nullopt : std::optional(text());
@@ -116,7 +116,8 @@ void add_stage(const Field& row, Task& task, std::set<std::string>& used) {
   row["faults"].require(!stage.faults.contains("large-file") ||
                             (stage.faults.contains("rejection") && task.is_ordered),
                         R"(must have rejection beside large-file, and needs ordering = "by-key")");
-  // Their restarts are planned for one instance, and need all brokers.
+  // The restarts after a crash or a rejection are planned for one instance, and need all brokers
+  // alive.
   const bool restarts = stage.faults.contains("crash") || stage.faults.contains("rejection");
   row["faults"].require(
       !restarts || !(used.contains("rebalance") || used.contains("leader-death")),
@@ -233,7 +234,8 @@ Task parse_task(const std::string& file, const std::string& text) {
 }
 
 void parse_inputs(const std::string& file, const std::string& text, Task& task) {
-  constexpr size_t stage_bytes_max = 32 << 10;  // so that each request is recorded in full
+  // With this limit, the evidence can record each request in full.
+  constexpr size_t stage_bytes_max = 32 << 10;
   const Field all{parse_json(text), file};
   all.require(!all.value.is_discarded(), "is not JSON; print other text to stderr");
   all.allow_keys({"stages"});
