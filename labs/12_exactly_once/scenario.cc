@@ -114,30 +114,30 @@ bool has_new_ids(const Model& model) {
 }
 
 std::vector<Action> cue(const Model& model) {
-  std::vector<Action> deeds = {action::StartProgram{3}};  // Program 3 is the mail worker.
+  std::vector<Action> due = {action::StartProgram{3}};  // Program 3 is the mail worker.
   for (const Transaction& open : model.transactions) {
     if (is_abandoned(model, open)) {
-      deeds.emplace_back(action::AbortTransaction{static_cast<int>(open.began.frame.number),
-                                                  open.transactional_id});
+      due.emplace_back(action::AbortTransaction{static_cast<int>(open.began.frame.number),
+                                                open.transactional_id});
     }
   }
   if (waits_for_its_answer(model)) {
-    deeds.insert(deeds.end(), {action::SuspendProgram{1}, action::StartProgram{2}});
+    due.insert(due.end(), {action::SuspendProgram{1}, action::StartProgram{2}});
   }
   if (const auto taken_over_us = takeover_time_us(model)) {
-    deeds.emplace_back(action::ResumeProgram{1});
+    due.emplace_back(action::ResumeProgram{1});
     if (model.requests.back().arrived_us < *taken_over_us + undisturbed_us) {
-      return deeds;
+      return due;
     }
     if (model.incarnations.front().ended_us != INT64_MAX) {
-      deeds.insert(deeds.end(), {action::SendList{aborted_list_prefix, "orders"},
-                                 action::SendList{".later", "orders"}});
+      due.insert(due.end(), {action::SendList{aborted_list_prefix, "orders"},
+                             action::SendList{".later", "orders"}});
     } else if (has_new_ids(model)) {
       // Nothing fences the resumed program, so it may stay in the group for good.
-      deeds.emplace_back(action::KillProgram{suspended_program});
+      due.emplace_back(action::KillProgram{suspended_program});
     }
   }
-  return deeds;
+  return due;
 }
 
 ExpectedTopic expected_output(const Model& model, const Stage& stage) {

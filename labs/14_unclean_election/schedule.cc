@@ -22,7 +22,7 @@ namespace {
 
 // The grader writes fewer early clicks than the lost clicks of noon. So the reader's offset is past
 // the end of the log, and even a client without leader epochs gets an error.
-Action early_clicks_deed(const RunData& run) {
+Action early_clicks_action(const RunData& run) {
   WordMaker make(~run.seed);
   const uint64_t count = std::max<size_t>(run.list("clicks-noon").size(), 5) - make.number(1, 2);
   action::SendLines send{.topic = clicks_topic};
@@ -114,35 +114,35 @@ std::vector<Action> cue(const Model& model) {
       return {};
     }
   }
-  std::vector<Action> deeds = {action::KeepGroupsOn{follower_id},
-                               action::CutLink{leader_id, follower_id}, action::StartProgram{2}};
+  std::vector<Action> due = {action::KeepGroupsOn{follower_id},
+                             action::CutLink{leader_id, follower_id}, action::StartProgram{2}};
   for (const SteppedTopic& one : {ledger(model), clicks(model)}) {
     if (!is_written(model, one, one.steps[1].list) ||
         (!is_leader_alone(model, one.topic) && find_deed<action::KillNode>(model) == nullptr)) {
-      return deeds;
+      return due;
     }
   }
-  deeds.emplace_back(action::StartProgram{3});
+  due.emplace_back(action::StartProgram{3});
   if (!is_seen("clicks-morning") || !is_seen("clicks-noon") || !is_noon_delivered(model)) {
-    return deeds;
+    return due;
   }
-  deeds.emplace_back(action::SuspendProgram{reader_act});
-  deeds.emplace_back(action::KillNode{leader_id});
+  due.emplace_back(action::SuspendProgram{reader_act});
+  due.emplace_back(action::KillNode{leader_id});
   const auto election = election_of(model, clicks_topic);
   if (!election || election->leader != follower_id) {
-    return deeds;
+    return due;
   }
-  deeds.push_back(early_clicks_deed(model.run));
-  deeds.emplace_back(action::ResumeProgram{reader_act});
+  due.push_back(early_clicks_action(model.run));
+  due.emplace_back(action::ResumeProgram{reader_act});
   if (!resumed_at(model)) {
-    return deeds;
+    return due;
   }
-  deeds.emplace_back(action::StartProgram{4});
+  due.emplace_back(action::StartProgram{4});
   if (is_seen("clicks-afternoon")) {
-    deeds.insert(deeds.end(),
-                 {action::HealAll{}, action::RestartNode{leader_id}, action::StartProgram{5}});
+    due.insert(due.end(),
+               {action::HealAll{}, action::RestartNode{leader_id}, action::StartProgram{5}});
   }
-  return deeds;
+  return due;
 }
 
 std::optional<Frame> led_too_early(const Model& model) {

@@ -79,36 +79,36 @@ std::vector<Action> cue(const Model& model) {
   if (first.leader == 0) {
     return {};
   }
-  std::vector<Action> deeds = {action::CutNode{first.leader}};
+  std::vector<Action> due = {action::CutNode{first.leader}};
   if (!has_successor(model, first)) {
-    return deeds;
+    return due;
   }
-  deeds.emplace_back(action::StartProgram{2});
+  due.emplace_back(action::StartProgram{2});
   const QuorumEpoch second = epoch_in(leader_isolated);
   if (second.leader == 0) {
-    return deeds;
+    return due;
   }
-  deeds.insert(deeds.end(), {action::HealAll{}, action::KillNode{second.leader}});
+  due.insert(due.end(), {action::HealAll{}, action::KillNode{second.leader}});
   if (!has_successor(model, second)) {
-    return deeds;
+    return due;
   }
-  deeds.emplace_back(action::StartProgram{3});
+  due.emplace_back(action::StartProgram{3});
   const QuorumEpoch third = epoch_in(one_dead);
   if (third.leader == 0) {
-    return deeds;
+    return due;
   }
   const Action last_death = action::KillNode{third.leader};
-  deeds.insert(deeds.end(), {last_death, action::StartProgram{4}});
+  due.insert(due.end(), {last_death, action::StartProgram{4}});
   if (reports.size() <= two_dead) {
-    return deeds;
+    return due;
   }
-  deeds.emplace_back(action::RestartNode{second.leader});
-  deeds.emplace_back(action::RestartNode{third.leader});
+  due.emplace_back(action::RestartNode{second.leader});
+  due.emplace_back(action::RestartNode{third.leader});
   const QuorumEpoch last = quorum_epoch_at(model, INT64_MAX);
   if (last.arrived_us > deed_time_us(model, last_death) && broker_follows(model, broker_id, last)) {
-    deeds.emplace_back(action::StartProgram{5});
+    due.emplace_back(action::StartProgram{5});
   }
-  return deeds;
+  return due;
 }
 
 }  // namespace kraftlab::quorum_runbook

@@ -139,7 +139,7 @@ std::string begin_order(const std::string& order, const std::string& row = "") {
 
 // Returns the action that commits an order. The late order and the next one share one action, and
 // that next order gets the lowest id in `outbox`.
-action::RunSql commit_deed(const RunData& run, const std::string& order) {
+action::RunSql commit_action(const RunData& run, const std::string& order) {
   const std::string& next = second_late_order(run);
   return {
       order == late_order(run) || order == next
@@ -253,19 +253,19 @@ RunData make_data(uint64_t seed) {
 }
 
 std::vector<Action> cue(const Model& model) {
-  std::vector<Action> deeds = {action::StartProgram{2}, action::StartProgram{3}};
+  std::vector<Action> due = {action::StartProgram{2}, action::StartProgram{3}};
   for (const action::CrashAtCommit& crash : actions_of<action::CrashAtCommit>(model)) {
-    deeds.emplace_back(crash);
+    due.emplace_back(crash);
   }
   if (has_had_deadlock(model, last_order(model.run)) &&
       find_program(model, sink_program, ProgramState::Is::Ended) != nullptr) {
-    deeds.emplace_back(action::RestartProgram{sink_program});
+    due.emplace_back(action::RestartProgram{sink_program});
   }
   bool has_repeats = false;
   for (const std::string& order : accepted_orders(model.run)) {
     const size_t copies = events_of(model, order).size();
     if (copies == 0) {
-      return deeds;
+      return due;
     }
     has_repeats = has_repeats || copies > 1;
   }
@@ -275,20 +275,20 @@ std::vector<Action> cue(const Model& model) {
         // Wait for that crash, or one batch could have both the branch's event and its repeat.
         break;
       }
-      deeds.emplace_back(action::CrashProgram{2, "it has published every order"});
+      due.emplace_back(action::CrashProgram{2, "it has published every order"});
       // The relay's repeats follow their originals at once, so a sink could recognize them from
       // memory. This repeat comes after a restart of the sink. It is left out if the relay never
       // repeats an event.
       if (has_repeats) {
-        deeds.emplace_back(action::SendList{".repeated", "events"});
+        due.emplace_back(action::SendList{".repeated", "events"});
       }
     }
-    deeds.emplace_back(commit_deed(model.run, order));
+    due.emplace_back(commit_action(model.run, order));
     if (events_of(model, order).empty()) {
       break;
     }
   }
-  return deeds;
+  return due;
 }
 
 }  // namespace kraftlab::postgres

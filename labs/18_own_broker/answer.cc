@@ -86,7 +86,7 @@ bool Answer::expect_layout() {
   }
   const Field& last = *rows_of(fields_.all).back().field;
   const Message expected =
-      msg("the fields of {} version {}", kafka::name(request_.key), lab_version(request_.key));
+      msg("the fields of {} version {}", kafka::name(request_.key), lab_api_version(request_.key));
   const Message advice =
       msg("in the bytes, find the first value that is not what you wrote. Before it, a field is "
           "missing, is surplus, or has the wrong type");

@@ -59,7 +59,7 @@ class Logs {
     Message advice = {};
   };
   // A request's frame number, and one of its partitions.
-  using Place = std::pair<uint64_t, Partition>;
+  using FramePartition = std::pair<uint64_t, Partition>;
 
   static Append append(Log& log, Batch batch);
   static Message offset_advice(const Log& log);
@@ -67,10 +67,10 @@ class Logs {
                      const Field& got) const;
 
   std::map<Partition, Log> logs_;
-  std::map<Place, Append> appends_;
+  std::map<FramePartition, Append> appends_;
   // The acknowledged end of each log when a Fetch arrived. It is the lowest correct high watermark,
   // because a Produce may be in flight at the same time.
-  std::map<Place, int64_t> ends_when_asked_;
+  std::map<FramePartition, int64_t> ends_when_asked_;
   std::map<int64_t, Frame> producer_ids_;
   int64_t last_producer_id_ = -1;
   bool has_restarted_ = false;

@@ -15,17 +15,18 @@ constexpr milliseconds head_start{50};
 
 // A group member that the grader plays. It keeps one connection open, because the learner is told
 // only in stage 12 that a closed connection removes no member.
-class Puppet {
+class ScriptedMember {
  public:
-  Puppet(Harness& harness, Requests& requests, std::string group, int32_t session_ms = 30'000)
+  ScriptedMember(Harness& harness, Requests& requests, std::string group,
+                 int32_t session_ms = 30'000)
       : harness_(harness),
         requests_(requests),
         session_ms_(session_ms),
         connection_(harness.recorder().open()),
         is_{std::move(group)} {}
-  Puppet(const Puppet&) = delete;
-  Puppet& operator=(const Puppet&) = delete;
-  ~Puppet() { harness_.recorder().close(connection_); }
+  ScriptedMember(const ScriptedMember&) = delete;
+  ScriptedMember& operator=(const ScriptedMember&) = delete;
+  ~ScriptedMember() { harness_.recorder().close(connection_); }
 
   [[nodiscard]] const Membership& is() const { return is_; }
   [[nodiscard]] bool is_leader() const { return is_leader_; }
@@ -50,7 +51,7 @@ class Puppet {
     sync({is_.member});
   }
   // Joins while the JoinGroup of `other` is waiting. Returns the leader, and then the follower.
-  std::pair<Puppet&, Puppet&> join_with(Puppet& other) {
+  std::pair<ScriptedMember&, ScriptedMember&> join_with(ScriptedMember& other) {
     begin_join();
     end_join();
     other.end_join();
@@ -93,7 +94,7 @@ class Puppet {
   bool is_leader_ = false;
 };
 
-std::pair<Puppet&, Puppet&> rejoin(Puppet& first, Puppet& second) {
+std::pair<ScriptedMember&, ScriptedMember&> rejoin(ScriptedMember& first, ScriptedMember& second) {
   first.begin_join();
   second.hear_of_rebalance();
   return second.join_with(first);
@@ -102,8 +103,8 @@ std::pair<Puppet&, Puppet&> rejoin(Puppet& first, Puppet& second) {
 }  // namespace
 
 void play_two_groups(Harness& harness, Requests& requests, const std::string& group) {
-  Puppet one(harness, requests, group + "-a");
-  Puppet other(harness, requests, group + "-b");
+  ScriptedMember one(harness, requests, group + "-a");
+  ScriptedMember other(harness, requests, group + "-b");
   one.join_alone();
   other.join_alone();
   one.heartbeat();
@@ -114,9 +115,9 @@ void play_two_groups(Harness& harness, Requests& requests, const std::string& gr
 
 void play_rebalances(Harness& harness, Requests& requests, const std::string& group,
                      const Partition& partition) {
-  Puppet bystander(harness, requests, group + "-c");
-  Puppet older(harness, requests, group + "-d");
-  Puppet newer(harness, requests, group + "-d");
+  ScriptedMember bystander(harness, requests, group + "-c");
+  ScriptedMember older(harness, requests, group + "-d");
+  ScriptedMember newer(harness, requests, group + "-d");
   bystander.join_alone();
   older.join_alone();
   newer.begin_join();
@@ -140,7 +141,7 @@ void play_rebalances(Harness& harness, Requests& requests, const std::string& gr
     leader.sync({leader.is().member});
     follower.sync({});
   }
-  Puppet third(harness, requests, group + "-d");
+  ScriptedMember third(harness, requests, group + "-d");
   auto [gone, left] = rejoin(older, newer);
   left.begin_sync();  // The next rebalance must end the wait of this SyncGroup.
   gone.begin_join();
@@ -152,7 +153,7 @@ void play_rebalances(Harness& harness, Requests& requests, const std::string& gr
   left.leave();  // This must end the wait of the third member's JoinGroup.
   third.end_join();
   third.sync({third.is().member});
-  Puppet fourth(harness, requests, group + "-d");
+  ScriptedMember fourth(harness, requests, group + "-d");
   auto [leader, follower] = rejoin(fourth, third);
   follower.begin_sync();
   follower.leave();  // The member leaves while its own SyncGroup waits.
@@ -164,8 +165,8 @@ void play_waits_beyond_a_session(Harness& harness, Requests& requests, const std
   constexpr int32_t session_ms = 700;
   // Within this time, a broker has looked for expired sessions again.
   constexpr milliseconds next_check{150};
-  Puppet older(harness, requests, group + "-e", session_ms);
-  Puppet newer(harness, requests, group + "-e", session_ms);
+  ScriptedMember older(harness, requests, group + "-e", session_ms);
+  ScriptedMember newer(harness, requests, group + "-e", session_ms);
   older.join_alone();
   older.reconnect();
   newer.begin_join();

@@ -200,7 +200,7 @@ void Recorder::forward_request(Link& link) {
       return;
     }
     const auto key = static_cast<ApiKey>(frame->header.api_key);
-    link.treatment = treat_ && frame->header.api_version == lab_version(key)
+    link.treatment = treat_ && frame->header.api_version == lab_api_version(key)
                          ? treat_(key, request_fields(key, kafka::text_of(frame->body)).all)
                          : Treatment();
     link.release_at = Clock::now() + link.treatment->delay;

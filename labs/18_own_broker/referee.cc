@@ -181,7 +181,7 @@ void Referee::take_request(const evidence::Entry& entry) {
                   .key = static_cast<ApiKey>(frame->header.api_key),
                   .version = frame->header.api_version,
                   .correlation_id = frame->header.correlation_id};
-  if (request.version == lab_version(request.key)) {
+  if (request.version == lab_api_version(request.key)) {
     request.is_known = true;
     request.body = request_fields(request.key, kafka::text_of(frame->body)).all;
   }

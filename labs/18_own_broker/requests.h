@@ -57,7 +57,7 @@ class Requests {
 
  private:
   template <class Body>
-  std::string frame_of(const Body& body, int16_t version = lab_version(Body::key));
+  std::string frame_of(const Body& body, int16_t version = lab_api_version(Body::key));
   kafka::Bytes some_bytes();
 
   WordMaker& make_;

@@ -77,7 +77,7 @@ struct ApiShapes {
 
 template <class Request, class Response>
 std::pair<ApiKey, ApiShapes> shapes_for() {
-  const ShapeMaker maker{lab_version(Request::key)};
+  const ShapeMaker maker{lab_api_version(Request::key)};
   return {Request::key, {maker.shape_of<Request>(""), maker.shape_of<Response>("")}};
 }
 
@@ -182,7 +182,7 @@ void add_rows(const Field& field, size_t depth, std::vector<FieldRow>& rows) {
 
 }  // namespace
 
-int16_t lab_version(ApiKey key) {
+int16_t lab_api_version(ApiKey key) {
   const auto* api = std::ranges::find(lab_apis, key, &LabApi::key);
   return api != lab_apis.end() ? api->version : int16_t{-1};
 }

@@ -34,7 +34,7 @@ inline constexpr auto lab_apis = std::to_array<LabApi>({{ApiKey::Produce, 3},
                                                         {ApiKey::ApiVersions, 0},
                                                         {ApiKey::InitProducerId, 0}});
 
-int16_t lab_version(ApiKey key);  // Returns the API's version in lab_apis, or -1.
+int16_t lab_api_version(ApiKey key);  // Returns the API's version in lab_apis, or -1.
 
 struct Field {
   enum class Kind : uint8_t { Number, String, Bytes, Array, Struct, Rest };

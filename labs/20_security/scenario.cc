@@ -18,7 +18,7 @@ Environment act_of(const Role& role) {
   return {{"ROLE", role.user}, {"CLIENT_ID", role.user}};
 }
 
-Action start_deed(const Role& role) {
+Action start_action(const Role& role) {
   return action::StartProgram{role.program};
 }
 
@@ -73,7 +73,7 @@ std::vector<Action> cue(const Model& model) {
   due.emplace_back(action::Note{"Programs 4 to 7 get the addresses of impostors"});
   bool have_all_tried = true;
   for (const Impostor& impostor : impostors) {
-    due.push_back(start_deed(impostor.victim));
+    due.push_back(start_action(impostor.victim));
     if (has_refused(model, impostor)) {
       due.emplace_back(action::Note{fmt::format(
           "{}-{} gives up a handshake with its impostor ({})", impostor.victim.user,
@@ -88,7 +88,7 @@ std::vector<Action> cue(const Model& model) {
     return entry.second.listener == no_tls_listener && entry.second.is_closed;
   });
   if (have_all_tried) {
-    due.insert(due.end(), {start_deed(shop), start_deed(billing)});
+    due.insert(due.end(), {start_action(shop), start_action(billing)});
   }
   if (have_all_tried && are_first_orders_billed(model)) {
     due.insert(due.end(), {action::Note{intruder_note}, action::Intrude{billing_group}});

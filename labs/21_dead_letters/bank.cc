@@ -88,7 +88,7 @@ std::vector<Action> bank_answers(const Model& model) {
   const std::vector<OrderPlan> plans = order_plans(model.run);
   std::map<int64_t, int64_t> first_charged_us;  // The key is the order's offset.
   const std::vector<Record> retries = model.output("retry");
-  std::vector<Action> deeds;
+  std::vector<Action> due;
   for (const Record& charge : model.output("charges")) {
     const auto order = std::ranges::find(plans, charge.value, &OrderPlan::value);
     // An unconfirmed charge gets no answer, because its offset, which is the answer's key, is a
@@ -108,10 +108,10 @@ std::vector<Action> bank_answers(const Model& model) {
     const std::string& at_last =
         order->receipt.empty() && was_in_retry ? order->later_refusal : order->receipt;
     const bool is_over = !at_last.empty() && charge.arrived_us - first_us >= order->busy_ms * 1000;
-    deeds.emplace_back(action::SendLines{
+    due.emplace_back(action::SendLines{
         "answers", fmt::format("{}:{}", charge.offset, is_over ? at_last : order->refusal)});
   }
-  return deeds;
+  return due;
 }
 
 }  // namespace kraftlab

@@ -69,17 +69,17 @@ bool is_in_second_pause(const Model& model, const ChargedOrder& order) {
 }
 
 std::vector<Action> cue(const Model& model) {
-  std::vector<Action> deeds = bank_answers(model);
-  deeds.emplace_back(action::StartProgram{2});
+  std::vector<Action> due = bank_answers(model);
+  due.emplace_back(action::StartProgram{2});
   const auto orders = charged_orders(model);
   const auto jobs = jobs_of(model, orders);
   if (!jobs.empty() && std::ranges::count(jobs, nullptr, &Job::commit) == 0) {
-    deeds.emplace_back(action::SendList{".later", "orders"});
+    due.emplace_back(action::SendList{".later", "orders"});
   }
   // The bank stays busy for the second-to-last order of `.later`, and for the first of `.last`.
   const size_t hopeless = model.run.list("orders").size() + model.run.list(".later").size() - 2;
   if (hopeless < orders.size() && is_in_second_pause(model, orders[hopeless])) {
-    deeds.emplace_back(action::SendList{".last", "orders"});
+    due.emplace_back(action::SendList{".last", "orders"});
   }
   if (hopeless + 2 < orders.size() && orders[hopeless + 2].attempts.size() == 2) {
     const ChargedOrder& order = orders[hopeless + 2];
@@ -88,10 +88,10 @@ std::vector<Action> cue(const Model& model) {
     };
     if (const int worker = order.attempts[1].charge->program;
         worker > 0 && std::ranges::any_of(jobs, is_done)) {
-      deeds.emplace_back(action::CrashProgram{worker, "an order waits for its last attempt"});
+      due.emplace_back(action::CrashProgram{worker, "an order waits for its last attempt"});
     }
   }
-  return deeds;
+  return due;
 }
 
 // Explains a worker that reads nothing after a crash.

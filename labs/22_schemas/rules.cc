@@ -136,19 +136,19 @@ Finding level_refuses_harm(const Model& model) {
 Finding version_is_added(const Model& model) {
   const RegistryHistory registry(model);
   const Message expected = msg("a third version of orders-value, beside the two old ones");
-  const Message mend =
+  const Message advice =
       msg("that avoids the check, but not the harm. Keep the subject and its versions, and change "
           "order.avsc until the registry accepts it");
   if (registry.deletion) {
     return fail_with(
-        {expected, msg("frame {}: an old version was deleted", registry.deletion->frame), mend},
+        {expected, msg("frame {}: an old version was deleted", registry.deletion->frame), advice},
         true);
   }
   if (registry.other_subject) {
     return fail_with({expected,
                       msg("frame {}: a schema was registered under another subject",
                           registry.other_subject->frame),
-                      mend},
+                      advice},
                      true);
   }
   if (!registry.new_version) {
