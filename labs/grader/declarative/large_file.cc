@@ -11,6 +11,7 @@
 #include "broker/evidence/faults.h"
 #include "labs/grader/declarative/schedule.h"
 #include "labs/grader/model/durations.h"
+#include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
 #include "protocol/api/00_produce.h"
