@@ -11,7 +11,7 @@ fetch_own_lists() {
   [[ -z $apt_folder ]] || return 0
   note "reading the package lists ..."
   apt_folder=$(mktemp -u)
-  mkdir -m 755 "$apt_folder"  # for root, apt downloads as the user _apt
+  mkdir -m 755 "$apt_folder"  # Under root, apt downloads as the user _apt, who needs access.
   trap 'rm -rf "$apt_folder"' EXIT
   mkdir -p "$apt_folder/lists/partial" "$state"
   # The hooks in APT::Update write to the system.
@@ -19,7 +19,7 @@ fetch_own_lists() {
   apt_options=(-c "$apt_folder/apt.conf" -o "Dir::State::lists=$apt_folder/lists" -o "Dir::Cache=$apt_folder"
     -o Dir::Cache::pkgcache=pkgcache.bin)
   apt-get update "${apt_options[@]}" >"$state/apt-update.log" 2>&1 || apt_update_failed=1
-  if lacks_system_lists; then apt_options=(); fi  # a mirror's password may be readable only for root
+  if lacks_system_lists; then apt_options=(); fi  # A mirror's password may be readable only for root.
 }
 
 apt_policy() { LC_ALL=C apt-cache policy "$1" "${apt_options[@]}" 2>/dev/null; }
@@ -29,7 +29,7 @@ apt_candidate() { apt_policy "$1" | sed -n 's/^ *Candidate: \([0-9].*\)/\1/p'; }
 
 apt_offers() { [[ -n $(apt_candidate "$1") ]]; }
 
-# A broken source of a third party also fails an update. But only the system's own source has libc6.
+# Whether the update failed for the system's own source, which alone has libc6. A third party's source does not count.
 lacks_system_lists() { ((apt_update_failed)) && [[ $(apt_policy libc6) != *' Packages'* ]]; }
 
 simulate_install() { LC_ALL=C apt-get install --simulate --no-install-recommends "${apt_options[@]}" "$@" 2>&1; }
@@ -47,8 +47,8 @@ boost_version() {
   fi
 }
 
-# The folder appears only when it is complete.
-unpack_boost() {  # unpack_boost PACKAGE...
+# Unpacks Boost's packages without installing them. The folder appears only when it is complete.
+unpack_boost() {  # Usage: unpack_boost PACKAGE...
   local file new=$unpacked_boost.new
   fetch_own_lists
   note "unpacking Boost into ${unpacked_boost#"$root"/} ..."
@@ -62,8 +62,8 @@ unpack_boost() {  # unpack_boost PACKAGE...
   rm -rf "$new"
 }
 
-# Advises another attempt only if the log shows a cause that can pass.
-apt_failed() {  # apt_failed WHAT LOG [ADVICE...]
+# Exits with apt's last errors. It advises another attempt only if the log shows a temporary cause.
+apt_failed() {  # Usage: apt_failed WHAT LOG [ADVICE...]
   tail -5 "$2" >&2
   if grep -q 'Could not get lock' "$2"; then
     die "$1, because another program is using apt" "wait until it has finished, then run the same command again"
@@ -77,7 +77,7 @@ apt_failed() {  # apt_failed WHAT LOG [ADVICE...]
 
 is_root() { [[ $(id -u) == 0 ]]; }
 
-# as_root [NAME=VALUE...] COMMAND...
+# Usage: as_root [NAME=VALUE...] COMMAND...
 as_root() { if is_root; then env "$@"; else sudo env "$@"; fi; }
 
 # A broken source does not matter unless a package is missing afterward, which the installation reports.

@@ -1,4 +1,5 @@
-// What `./lab author` runs, so that it reads no TOML itself. It is no interface for other programs.
+// The internal commands that `./lab author` runs, so that it reads no TOML itself. They are no
+// interface for other programs.
 //
 //   _lab LAB   prints {"id", "folder", "declaration"}; the last is a declarative lab's lab.toml as JSON text
 #pragma once

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # ./lab sets the folders, and packages.sh $compiler
 # The builder of ./lab: configures a preset of CMakePresets.json, runs the build, and says how far it is.
 
-cached() {  # cached CMAKE_VARIABLE
+cached() {  # cached VARIABLE: prints the variable's value in CMake's cache.
   if [[ -f $build/CMakeCache.txt ]]; then sed -n "s/^$1:[A-Z]*=//p" "$build/CMakeCache.txt"; fi
 }
 
@@ -35,15 +35,15 @@ has_stale_paths() {
   [[ -n $boost && ! -e $boost ]]
 }
 
-# Prints the options that the next configuration keeps.
+# Deletes CMake's configuration, and prints the options that the next one must keep.
 forget_configuration() {
   sed -nE 's/^(KRAFTLAB_(TESTS|BENCH|PORTABLE|SANITIZE)|CMAKE_(CXX_FLAGS|PREFIX_PATH|INSTALL_PREFIX)):[A-Z]*=./-D&/p' \
     "$build/CMakeCache.txt"
   rm -f "$build/CMakeCache.txt" "$build"/{build.ninja,Makefile} "$build"/CMakeFiles/[0-9]*/CMakeCXXCompiler.cmake
 }
 
-# The sources that compile outside their large units, as a list of CMake. One that was edited since the
-# last build joins them, and stays. An update of many files is no edit.
+# Prints, as a CMake list, the sources that compile outside their large units. A file that was edited since the last
+# build joins the list for good, unless many files changed at once, as in an update.
 files_alone() {
   local edited all edited_max=10 all_max=40
   mapfile -t all < <(cached KRAFTLAB_ALONE | sed 's/;/\n/g' | grep .)
@@ -60,7 +60,7 @@ files_alone() {
 }
 
 # shellcheck disable=SC2120  # ./lab and the tests pass options
-configure() {  # configure [-DNAME=VALUE...]
+configure() {  # Usage: configure [-DNAME=VALUE...]
   local option options=() name command=(cmake -S "$root" -B "$build") is_new=1 differs=0
   name=$(preset)
   mkdir -p "$build" "$state"
@@ -87,7 +87,7 @@ configure() {  # configure [-DNAME=VALUE...]
   mv "$build/.configured.new" "$build/.configured"
 }
 
-# In kB: what is free on the machine, or less if a container or a cgroup has a limit.
+# Prints the memory in kB that is free on the machine, or less if a container or a cgroup has a limit.
 memory_for_building() {
   local memory own limit file
   memory=$(awk '/^MemAvailable/ { print $2 }' /proc/meminfo)
@@ -108,8 +108,9 @@ build_jobs() {
   echo $((memory < 1 ? 1 : memory < cores ? memory : cores))
 }
 
-# Until its input ends: a line that is rewritten each second, or without a terminal a new one now and then.
-show_progress() {  # show_progress JOBS
+# Shows the build's progress until stdin ends. On a terminal it rewrites one line each second, and otherwise it prints a
+# new line now and then.
+show_progress() {  # Usage: show_progress JOBS
   local next=$((SECONDS + 2)) left line
   while read -r -t 1 || (($? > 128)); do
     ((SECONDS >= next)) || continue
@@ -122,7 +123,7 @@ show_progress() {  # show_progress JOBS
 }
 
 # The seconds that the planned build still needs, and a line for its user.
-progress() {  # progress JOBS
+progress() {  # Usage: progress JOBS
   awk -v jobs="$1" -v elapsed=$((SECONDS - build_began)) -f "$root/labs/cli/build_progress.awk" \
     "$root/labs/cli/build_seconds.txt" "$build/plan.txt" "$build/.ninja_log"
 }
@@ -133,21 +134,22 @@ build_failed() {
 }
 
 # Writes plan.txt: how many lines ninja's log has now, and the steps that it will take.
-plan_build() {  # plan_build TARGET...
+plan_build() {  # Usage: plan_build TARGET...
   local left
   build_began=$SECONDS
   touch "$build/.planned"
   if uses_make; then : >"$state/build.log"; return; fi
   {
     ninja -C "$build" build.ninja && ninja -C "$build" -t recompact && touch "$build/.ninja_log" &&
-      cp "$build/build.ninja" "$build/plan.ninja" &&  # under its own name, a dry run ends at CMake's look for new files
+      # A dry run of build.ninja itself would stop at CMake's check for new files, so a copy is used.
+      cp "$build/build.ninja" "$build/plan.ninja" &&
       { wc -l <"$build/.ninja_log" && ninja -C "$build" -f plan.ninja -n "$@"; } >"$build/plan.txt"
   } >"$state/build.log" 2>&1 || build_failed
   read -r left _ < <(progress "$(build_jobs)")
   if ((left > 120)); then say "Meanwhile, read notes/topic.md: how Kafka names and keeps your messages."; fi
 }
 
-make_targets() {  # make_targets TARGET...
+make_targets() {  # Usage: make_targets TARGET...
   local log=$state/build.log jobs
   jobs=$(build_jobs)
   if uses_make; then
@@ -158,7 +160,7 @@ make_targets() {  # make_targets TARGET...
 }
 
 # Builds a part of the plan. The progress that it shows is that of the whole plan.
-build_stage() {  # build_stage TARGET...
+build_stage() {  # Usage: build_stage TARGET...
   local log=$state/build.log target
   if ! make_targets "$@"; then
     # An upgraded package's headers have the time at which it was made, so only the compiler notices them.
@@ -174,14 +176,14 @@ build_stage() {  # build_stage TARGET...
   fi
 }
 
-run_ninja() {  # run_ninja TARGET...
+run_ninja() {  # Usage: run_ninja TARGET...
   plan_build "$@"
   build_stage "$@"
 }
 
 # One build at a time: takes the lock, on descriptor 9. Returns 1 without the lock if the other build
 # has made the targets meanwhile.
-lock_build() {  # lock_build [TARGET...]
+lock_build() {  # Usage: lock_build [TARGET...]
   mkdir -p "$build"
   exec 9>"$build/.lock"
   flock -n 9 && return
@@ -215,7 +217,7 @@ prepare_build() {
 }
 
 # A no-op build is decided here, without starting anything slow, when no source is newer than it.
-up_to_date() {  # up_to_date TARGET...
+up_to_date() {  # Usage: up_to_date TARGET...
   if [[ ! -f $root/CMakeLists.txt ]]; then unpack_programs; return; fi
   local target stamp
   for target in "$@"; do
@@ -232,13 +234,13 @@ unpack_programs() {
   note "unpacking the programs ..."
   mkdir -p "$build"
   tar -xzf "$root/grader.tar.gz" -C "$build" --strip-components=1 && return
-  rm -f "$build/kraftlab"  # so that the next command unpacks them again
+  rm -f "$build/kraftlab"  # Without this file, the next command unpacks the programs again.
   die "the programs could not be unpacked into $build" "if the disk is full, free some space and repeat the command"
 }
 
-# distribution: the broker and its tools. kraftlab: the program behind the commands.
-# first-message, first-lab: the stages of the first build. kraftlab-first: only the broker's commands.
-build_if_needed() {  # build_if_needed TARGET...
+# The targets are `distribution` (the broker and its tools), `kraftlab` (the program behind the commands),
+# `first-message` and `first-lab` (the stages of the first build), and `kraftlab-first` (only the broker's commands).
+build_if_needed() {  # Usage: build_if_needed TARGET...
   up_to_date "$@" && return
   prepare_build
   if lock_build "$@"; then

@@ -15,17 +15,18 @@ FILENAME == ARGV[2] && $1 == "shown" { shown = $2 }
 FILENAME == ARGV[3] && FNR > earlier && $4 in open {
   took = ($2 - $1) / 1000
   spent += took
-  if (took > open[$4] / 10) { measured += took; expected += open[$4] }  # else the compiler's cache had it
+  # A much faster step came from the compiler's cache, and says nothing about the machine.
+  if (took > open[$4] / 10) { measured += took; expected += open[$4] }
   delete open[$4]
 }
 
 END {
-  pace = (measured + 60) / (expected + 60)  # the first small steps say little
+  pace = (measured + 60) / (expected + 60)  # The added 60 s keep the first small steps from dominating.
   for (step in open) {
     work += open[step] * pace
     if (open[step] * pace > longest) longest = open[step] * pace
   }
-  running = elapsed - spent / jobs  # what the open steps have had already
+  running = elapsed - spent / jobs  # The time already spent on the steps that are still open.
   left = (work / jobs > longest ? work / jobs : longest) - running
   if (left < elapsed / 50 + 1) left = elapsed / 50 + 1
   percent = int(100 * elapsed / (elapsed + left))

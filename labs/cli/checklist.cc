@@ -90,7 +90,8 @@ Checklist checklist_of(const Places& places, const LabFiles& lab) {
   const Progress progress = progress_of(places);
   if (!steps->empty()) {
     list.texts = step_texts(places, lab, *steps);
-    list.steps.resize(list.texts.size());  // only a pass completes those after the last row
+    // Steps that only the README lists have no checks, so only a pass completes them.
+    list.steps.resize(list.texts.size());
     list.states = stored_states(list.steps, progress, lab.id);
   }
   while (list.is_done(list.done + 1)) {

@@ -18,8 +18,8 @@ namespace kraftlab {
 
 struct AskedQuestion : LabQuestion {
   std::optional<size_t> chosen = {};
-  bool is_decided = false;  // false for a prediction whose step is not done
-  std::string run = {};     // the learner's run of that step, if there is one
+  bool is_decided = false;  // False for a prediction whose step is not done yet.
+  std::string run = {};     // The id of the learner's run of the question's step, if there is one.
 
   [[nodiscard]] bool is_revealed() const { return chosen && is_decided; }
   [[nodiscard]] bool is_wrong() const {
@@ -32,11 +32,11 @@ struct Checklist {
   std::vector<LabStep> steps;
   std::vector<NumberedItem> texts;
   std::vector<StepState> states;
-  int done = 0;                          // the steps before the first that is not done
-  int next_graded = 0;                   // the next step that ends with a grade
-  std::vector<AskedQuestion> questions;  // those that the learner has reached
-  size_t question_count = 0;             // of the whole lab
-  std::string error;                     // in steps.toml or questions.toml; it never stops a grade
+  int done = 0;                          // The number of steps before the first that is not done.
+  int next_graded = 0;                   // The number of the next step that ends with a grade.
+  std::vector<AskedQuestion> questions;  // The questions that the learner has reached.
+  size_t question_count = 0;             // The number of questions in the whole lab.
+  std::string error;  // An error in steps.toml or questions.toml. It never stops a grade.
 
   [[nodiscard]] bool is_done(int step) const {
     return step <= std::ssize(states) && states[step - 1] == StepState::Done;
@@ -44,23 +44,25 @@ struct Checklist {
 };
 
 Checklist checklist_of(const Places& places, const LabFiles& lab);
-// `error`, or a check that the lab does not have. It needs the lab's code, which may not be built yet.
+// Returns `list.error`, or else a message about a check that the lab does not have. This needs the
+// lab's code, which may not be built yet.
 std::string error_in_checklist(const LabFiles& lab, const Checklist& list);
 
-// checklist_view.cc
+// checklist_view.cc defines the functions below.
 
-// Keeps the checks of the learner's latest grade, in every language. False if it cannot.
+// Stores the checks of the learner's latest grade, in every language. Returns false if the file
+// cannot be written.
 bool keep_checks(const Places& places, const LabFiles& lab, const Checklist& list,
                  const Verdict& verdict);
-// Of the latest grade.
+// Whether the check had this state in the latest grade.
 bool has_state(const Places& places, const LabFiles& lab, const std::string& check,
                CheckState state);
-// For a learner who starts over. A passed lab stays passed.
+// Resets the lab's steps for a learner who starts over. A passed lab stays passed.
 bool forget_steps(const Places& places, const LabFiles& lab);
 
 void print_checklist(const Places& places, const LabFiles& lab, const Checklist& list);
-// "Finish step 2 first. ...", if the latest grade has an unmet check in the current step, and its
-// verdict is about a later step. Otherwise it is empty.
+// Returns "Finish step 2 first. ..." if the latest grade has an unmet check in the current step
+// while its verdict is about a later step. Otherwise it returns an empty string.
 std::string earlier_step_first(const Places& places, const LabFiles& lab, const Checklist& list);
 // The fields of the lab's page that are about its steps.
 nlohmann::json checklist_json(const Places& places, const LabFiles& lab, const Checklist& list);

@@ -25,16 +25,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// One object of strings: "ID" has a check's state, "ID LANGUAGE" its facts, "failed" the deciding
-// rule, "ending" how the program ended, and "wrong_answers" names with blanks between them.
-// Only kept_checks() and keep_checks() know these keys.
+// The file with the latest grade's checks is one JSON object of strings: "ID" has a check's state,
+// "ID LANGUAGE" its facts, "failed" the deciding rule, "ending" how the program ended, and
+// "wrong_answers" names with blanks between them. Only kept_checks() and keep_checks() know these
+// keys.
 fs::path kept_checks_file(const Places& places, const LabFiles& lab) {
   return places.state / "checks" / (lab.id + ".json");
 }
 
 struct KeptCheck {
   CheckState state = CheckState::NotReached;
-  std::string facts = {};  // in the reader's language
+  std::string facts = {};  // The check's details, in the reader's language.
 };
 
 // What the learner's latest grade showed.
@@ -49,7 +50,7 @@ struct KeptChecks {
   }
 };
 
-// Without a readable file, no check is reached.
+// Reads the latest grade's checks. If the file is unreadable, no check counts as reached.
 KeptChecks kept_checks(const Places& places, const LabFiles& lab) {
   const nlohmann::json file = parse_json(read_file(kept_checks_file(places, lab)));
   const auto text = [&](const std::string& key, const std::string& otherwise = "") {
@@ -115,7 +116,7 @@ void print_check(const ShownCheck& check, size_t indent) {
              folded(text, columns_of_output(), indent + 2));
 }
 
-// The sign, and the style.
+// Returns the step's sign in the checklist, and its terminal style (an SGR parameter).
 std::pair<const char*, const char*> look_of_step(const Checklist& list, int at) {
   if (list.is_done(at + 1)) {
     return {"✓", "32"};
@@ -177,7 +178,8 @@ nlohmann::json place_of_todo(const Checklist& list, const fs::path& work) {
 nlohmann::json steps_by_run(const Checklist& list, const Progress& progress,
                             const std::string& lab) {
   nlohmann::json steps = nlohmann::json::object();
-  for (const auto& [rule, run] : progress.step_runs(lab)) {  // all that release 0.6 kept
+  // Release 0.6 stored only these runs, by rule. Later releases store the step itself.
+  for (const auto& [rule, run] : progress.step_runs(lab)) {
     if (const auto step = std::ranges::find(list.steps, rule, &LabStep::verdict);
         step != list.steps.end()) {
       steps[run] = step - list.steps.begin() + 1;
@@ -210,7 +212,7 @@ bool keep_checks(const Places& places, const LabFiles& lab, const Checklist& lis
     }
   }
   const fs::path file = kept_checks_file(places, lab);
-  std::error_code ignored;  // the write below tells
+  std::error_code ignored;  // If the folder cannot be created, the write below reports the error.
   fs::create_directories(file.parent_path(), ignored);
   return replace_file(file, json_line(kept)).has_value();
 }
@@ -263,7 +265,8 @@ std::string earlier_step_first(const Places& places, const LabFiles& lab, const 
   const size_t step = step_of_check(list.steps, kept.failed_rule);
   if (kept.has_crashed || kept.of(kept.failed_rule).state != not_met ||
       std::cmp_less_equal(step, list.done) ||
-      std::ranges::count(list.steps[step].checks, kept.failed_rule) == 0 ||  // it is of no one step
+      // The failed rule belongs to no single step.
+      std::ranges::count(list.steps[step].checks, kept.failed_rule) == 0 ||
       std::ranges::count(shown_checks(places, lab, list, list.done), not_met, &ShownCheck::state) ==
           0) {
     return {};

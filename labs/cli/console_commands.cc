@@ -39,7 +39,8 @@ Arguments console_source(const Places& places, const Arguments& options) {
   } else if (const std::string address = broker_address(places); !address.empty()) {
     source = {"--live", broker_folder(places) / "live", "--bootstrap", address};
   }
-  // admin's password is for this broker alone.
+  // The admin's login is for the local broker only. It is not passed if the options choose another
+  // broker or login.
   const bool chooses = std::ranges::any_of(options, [](const std::string& option) {
     return option.starts_with("--bootstrap") || option.starts_with("--command-config");
   });
@@ -49,7 +50,7 @@ Arguments console_source(const Places& places, const Arguments& options) {
   return source;
 }
 
-// Without the options that belong to one broker, and their values.
+// Returns the options without --bootstrap, --command-config and --live, which belong to one broker.
 Arguments without_source(const Arguments& options) {
   Arguments rest;
   for (size_t at = 0; at < options.size(); ++at) {
@@ -63,16 +64,18 @@ Arguments without_source(const Arguments& options) {
   return rest;
 }
 
-// Replaces the one that runs. `options` are those of kraftlab-console.
+// Starts the console, and stops a running one first. `options` are those of kraftlab-console.
 Result<> start_console(const RunningLayout& running, const Arguments& options,
                        const std::map<std::string, std::string>& variables = {}) {
   const Places& places = running.places();
   const fs::path folder = console_folder(places);
-  const HeldEndings held;  // the next command would find no console, or one without an address
+  // Defer Ctrl-C, or the next command would find no console, or one without an address.
+  const HeldEndings held;
   stop_console(places);
   fs::create_directories(folder);
   std::error_code has_no_modes;
-  fs::permissions(folder, fs::perms::owner_all, has_no_modes);  // its log and url have the token
+  // The folder is private, because its files `log` and `url` contain the token.
+  fs::permissions(folder, fs::perms::owner_all, has_no_modes);
   Arguments line = {places.dist / "libs/kraftlab-console", "--state", places.state, "--labs",
                     fs::read_symlink("/proc/self/exe")};
   const bool names_broker = std::ranges::any_of(
@@ -98,7 +101,8 @@ Result<> start_console(const RunningLayout& running, const Arguments& options,
   return refusal("the console did not start", std::string(kafka::trim(read_file(folder / "log"))));
 }
 
-// For commands that work without a console, too.
+// Prints the console's address, or why it did not start. A failed start is only a remark, because
+// the calling commands also work without a console.
 void print_console(const Places& places, bool is_running, std::string_view next_step = "") {
   const fs::path folder = console_folder(places);
   if (is_running) {
@@ -109,13 +113,13 @@ void print_console(const Places& places, bool is_running, std::string_view next_
   }
 }
 
-// The address of a place, such as "/labs", with the token if the console needs one.
+// Returns the address of a page, such as "/labs", with the token if the console needs one.
 std::string console_address_of(const Places& places, const std::string& place) {
   std::string url(kafka::trim(read_file(console_folder(places) / "url")));
   return url.replace(std::min(url.find("/?"), url.size()), 1, place);
 }
 
-// With the token, by which the page may edit the learner's files.
+// Returns the address of a page with the token, which lets the page edit the learner's files.
 std::string learners_address_of(const Places& places, const std::string& place) {
   const std::string address = console_address_of(places, place);
   const std::string token(kafka::trim(read_file(console_folder(places) / "token")));
@@ -127,7 +131,8 @@ std::string labs_line(const Places& places) {
                      styled("1", learners_address_of(places, "/labs")));
 }
 
-// The last line of what brings a broker up.
+// Starts the console if necessary, and prints its address. Commands that start a broker end with
+// this.
 Result<int> show_console(const Places& places, const Arguments&) {
   const auto running = TRY(RunningLayout::lock(places));
   if (find_console(places) || start_console(running, {})) {
@@ -142,7 +147,8 @@ Result<int> show_console(const Places& places, const Arguments&) {
   return 0;
 }
 
-// After a change of the layout. A console that runs keeps its options, its port and its token.
+// Restarts the console after the layout of brokers has changed. A running console keeps its
+// options, its port and its token.
 Result<int> restart_console(const Places& places, const Arguments&) {
   const auto running = TRY(RunningLayout::lock(places));
   const fs::path folder = console_folder(places);
@@ -160,13 +166,15 @@ Result<int> restart_console(const Places& places, const Arguments&) {
         running, options,
         {{"KRAFTLAB_CONSOLE_PORT", std::to_string(std::atoi(&url[url.rfind(':') + 1]))},
          {"KRAFTLAB_CONSOLE_TOKEN", std::string(kafka::trim(read_file(folder / "token")))}}));
-  } else if (is_read_only && fs::exists(folder / "pid")) {  // it was killed
+    // A pid file without a process means that the console was killed.
+  } else if (is_read_only && fs::exists(folder / "pid")) {
     TRY(start_console(running, options));
   }
   return 0;
 }
 
-// The console opens only what ./lab keeps, so it gets a copy under a name that fits an address.
+// Opens a recording in the console. The console reads only files that ./lab keeps, so the file is
+// copied there under a name that fits into a URL.
 Result<int> open_recording(const Places& places, const fs::path& file) {
   const std::string bytes = fs::is_regular_file(file) ? read_file(file) : "";
   if (!bytes.starts_with(kafka::evidence::magic)) {
@@ -216,7 +224,8 @@ Result<int> run_console(const Places& places, const Arguments& arguments) {
 
 volatile std::sig_atomic_t is_tap_interrupted = 0;
 
-// After SIGINT or SIGTERM, the proxy ends once it has passed on the last answers.
+// Runs the proxy of ./lab tap. After SIGINT or SIGTERM, it ends once it has passed on the last
+// responses.
 Result<int> run_proxy(const Arguments& line) {
   for (const int signal : {SIGINT, SIGTERM}) {
     std::signal(signal, [](int) { is_tap_interrupted = 1; });
@@ -231,7 +240,7 @@ Result<int> run_proxy(const Arguments& line) {
   return proxy.exit_code();
 }
 
-// Stands between an application and a Kafka cluster that runs anywhere, until Ctrl-C.
+// ./lab tap: runs a proxy between an application and any Kafka cluster, until Ctrl-C.
 Result<int> run_tap(const Places& places, const Arguments& arguments) {
   std::string broker;
   std::string port = "19092";

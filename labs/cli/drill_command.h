@@ -1,4 +1,5 @@
-// ./lab drill. labs/drills implements it, so the first stages of the build have only this line.
+// The entry point of ./lab drill. labs/drills implements it, so the first stages of the build need
+// only this declaration.
 #pragma once
 
 #include <string>

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154  # ./lab sources this file, and sets its variables
 # ./lab env: prints the commands that prepare bash or zsh for the labs and the notes. It builds and starts nothing.
 
-# Prints nothing if no broker runs.
+# Prints the bootstrap address of the running brokers, or nothing if none runs.
 running_bootstrap() {
   local status
   [[ -x $build/kraftlab-first || -x $build/kraftlab ]] || return 0
@@ -18,14 +18,15 @@ print_path() {
 }
 
 # Every layout of ./lab switch has the same first port, and a cluster's nodes have consecutive ports.
-print_addresses() {  # print_addresses BOOTSTRAP
+print_addresses() {  # Usage: print_addresses BOOTSTRAP
   local node first=${1%%,*}
   printf 'export BOOTSTRAP=%q\n' "$1"
   for node in 1 2 3; do printf 'export BROKER%d=%q\n' "$node" "${first%:*}:$((${first##*:} + node - 1))"; done
 }
 
-# The experiments write their files here. The names in it are the same wherever kraftlab and its data are.
-make_notes_folder() {  # make_notes_folder FOLDER
+# Creates the folder in which the notes' experiments write their files. The names in it are the same wherever kraftlab
+# and its data are.
+make_notes_folder() {  # Usage: make_notes_folder FOLDER
   local node command=("$root/lab")
   check_writable
   mkdir -p "$1"
@@ -39,9 +40,9 @@ make_notes_folder() {  # make_notes_folder FOLDER
   chmod +x "$1/lab"
 }
 
-print_environment() {  # print_environment [--notes]
+print_environment() {  # Usage: print_environment [--notes]
   local bootstrap
-  trap '[[ -t 1 ]] || echo false' EXIT  # after an error, eval fails too
+  trap '[[ -t 1 ]] || echo false' EXIT  # After an error, the printed `false` makes the caller's eval fail too.
   [[ $* == '' || $* == --notes ]] || die "env: unknown argument '$*'" "$(usage env)"
   [[ -z $host_command ]] || die "env works only in the workbench's shell" "open it: $host_command"
   bootstrap=$(running_bootstrap)
@@ -51,7 +52,7 @@ print_environment() {  # print_environment [--notes]
   fi
   if (($#)); then
     make_notes_folder "$state/notes"
-    bootstrap=${bootstrap%%,*}  # it stays valid when the reader switches the layout between two notes
+    bootstrap=${bootstrap%%,*}  # The first address stays valid when the reader switches the layout.
   fi
   print_path
   print_addresses "$bootstrap"

@@ -13,7 +13,8 @@
 namespace kraftlab {
 namespace {
 
-// Not through stdout, which an installed kraftlab adapts without regard for JSON's quotes.
+// Writes to the descriptor directly, because an installed kraftlab rewrites stdout's text without
+// regard for JSON's quotes.
 void print_grade_event(const nlohmann::json& event) {
   std::fflush(stdout);
   const std::string line = std::string(grade_event_mark) + json_line(event) + "\n";

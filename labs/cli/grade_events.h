@@ -17,10 +17,11 @@ class GradeEvents {
   GradeEvents(const GradeEvents&) = delete;
   GradeEvents& operator=(const GradeEvents&) = delete;
 
-  // False if no events are wanted: then the caller shows the verdict.
+  // Keeps the verdict for the end event. Returns false if no events are wanted, and the caller must
+  // then show the verdict.
   bool take(const Places& places, const Verdict& verdict);
   bool take_trial(const Translation& words, const Verdict& result);
-  // Prints it if it has changed.
+  // Prints a progress event if the progress has changed.
   void report(const nlohmann::json& progress);
 
  private:

@@ -17,7 +17,7 @@
 namespace kraftlab {
 namespace {
 
-// The last step that has got this state; 0: none.
+// Returns the number of the last step that changed to `state`, or 0 if none did.
 int last_step_to_become(StepState state, const std::vector<StepState>& before,
                         const std::vector<StepState>& after) {
   size_t step = std::min(before.size(), after.size());
@@ -27,7 +27,7 @@ int last_step_to_become(StepState state, const std::vector<StepState>& before,
   return static_cast<int>(step);
 }
 
-// A run that breaks one step is no success, even if it completes another.
+// Returns the step that the run completed, or 0. A run that breaks one step completes none.
 int completed_step(const std::vector<StepState>& before, const std::vector<StepState>& after) {
   return last_step_to_become(StepState::Broken, before, after) > 0
              ? 0
@@ -73,9 +73,10 @@ bool write_progress(Progress progress, const Checklist& before, const Verdict& v
          (failed->stages.empty() || progress.note_stage(lab, stage));
 }
 
-// The line of answers.txt with this name, and the comment above it.
+// Names the line of answers.txt that begins with `name`, and quotes the comment above it.
 Message question_in_answers(const std::filesystem::path& file, const std::string& name) {
-  std::istringstream lines(learner_text(file).value_or(""));  // the grade has just read it
+  // A read error is unlikely, because the grade has just read this file.
+  std::istringstream lines(learner_text(file).value_or(""));
   std::string question;
   int number = 1;
   for (std::string line; std::getline(lines, line); ++number) {
@@ -106,7 +107,8 @@ void print_checklist_with_legend(const Places& places, const LabFiles& lab, cons
   fmt::print("\n");
 }
 
-// The rule that fails now is the next step's task, and no mistake of the learner.
+// Prints the verdict with TODO instead of FAIL: the failing rule is the next step's task, and no
+// mistake of the learner.
 void show_verdict_as_task(const Verdict& verdict, const Translation& words,
                           const std::vector<VerdictLine>& more) {
   const std::string_view fail = name(Outcome::Fail);

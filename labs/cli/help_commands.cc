@@ -33,7 +33,8 @@ std::vector<fs::path> sorted_files_of(const fs::path& folder) {
   return files;
 }
 
-// 0: another language; 1: another client; 2: only one of them is a notebook; 3: the same.
+// Rates how much a reference solution resembles the learner's work: 0 for another language, 1 for
+// another client, 2 if only one of them is a notebook, and otherwise 3.
 int likeness(const fs::path& reference, const fs::path& work) {
   const auto is_notebook = [](const fs::path& folder) {
     return read_file(folder / "run").contains(".ipynb");
@@ -98,7 +99,8 @@ void add_hints_of_rule(const LabFiles& lab, const std::string& rule, std::set<in
   }
 }
 
-// Those of the checks that are not met, if they have any, so that no hint is about finished work.
+// Returns the numbers of the step's hints. Hints of unmet checks are preferred, so that no hint is
+// about finished work.
 std::set<int> hints_of_step(const Places& places, const LabFiles& lab, const LabStep& step) {
   std::set<int> numbers;
   for (const CheckState state : {CheckState::NotMet, CheckState::NotReached, CheckState::Met}) {
@@ -127,7 +129,8 @@ std::pair<int, std::set<int>> hints_of_current_step(const Places& places, const 
   return {};
 }
 
-// Python is the easiest to read for a learner whose language has no part.
+// Returns the hint for the learner's client. If it has no part for that client, it shows Python,
+// which is the easiest to read.
 std::string hint_for(const Places& places, Client client, const std::string& text) {
   if (has_part_for(client, text) || !has_part_for(Client::ConfluentKafka, text)) {
     return text_for(client, text);

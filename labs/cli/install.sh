@@ -11,7 +11,7 @@ source "$root/labs/cli/apt.sh"
 
 oldest_systems="kraftlab needs at least g++ 12 and Boost 1.81, as in Debian 12 and Ubuntu 24.04"
 
-# For a problem of this system that another attempt cannot solve. Only a checkout can start the workbench.
+# Exits for a problem of this system that another attempt cannot solve. Only a checkout can start the workbench.
 die_with_workbench() {
   [[ -f $root/CMakeLists.txt ]] || die "$@"
   die "$@" "the workbench needs only Docker: docker compose -f compose/workbench.yml up"
@@ -24,7 +24,7 @@ check_compiler() {
     die_with_workbench "${compiler[*]} is too old: it lacks std::expected of C++23" "${advice[@]}"
 }
 
-# refuse_without_apt LINE...: ends with these lines of packages_of, in the names of this system.
+# refuse_without_apt LINE...: exits, and lists these lines of packages_of under this system's package names.
 refuse_without_apt() {
   local column='' installer offered='' line name names=() lines=()
   if command -v dnf >/dev/null; then column=3 installer='dnf install'
@@ -70,7 +70,7 @@ refuse_old_system() {
 }
 
 # Says why apt cannot install these packages without a removal.
-refuse_packages() {  # refuse_packages NAME...
+refuse_packages() {  # Usage: refuse_packages NAME...
   local name removed unknown=()
   removed=$(removed_by "$@")
   [[ -z $removed ]] || die_with_workbench "nothing was installed, because apt would remove these packages: $removed" \
@@ -102,7 +102,7 @@ plan_required() {
 }
 
 # Records the optional packages, so that the next command does not ask for them again.
-skip_optional() {  # skip_optional LINE...
+skip_optional() {  # Usage: skip_optional LINE...
   (($#)) || return 0
   note "Going on without these optional packages: ${*%%:*}"
   printf '%s\n' "${@%%:*}" >>"$state/skipped-packages"
@@ -130,7 +130,7 @@ make_plan() {
   plan_optional
 }
 
-show_lines() {  # show_lines HEADING LINE...
+show_lines() {  # Usage: show_lines HEADING LINE...
   (($# > 1)) || return 0
   say "$bold$1$plain"
   printf '  %s\n' "${@:2}"
@@ -150,7 +150,7 @@ command_for_root() {
   say "run as root: apt-get update && apt-get install ${lines[*]%%:*}"
 }
 
-go_on_without_root() {  # go_on_without_root REASON
+go_on_without_root() {  # Usage: go_on_without_root REASON
   ((!${#required[@]})) || die "packages must be installed as root, and $1. Ask your administrator for them" \
     "$(command_for_root)" "then run the same command again"
   skip_optional "${optional[@]}"
@@ -179,7 +179,7 @@ install_as_root() {
   if ((${#optional[@]})); then apt_install "${optional[@]%%:*}" || skip_optional "${optional[@]}"; fi
 }
 
-# A subshell, which deletes its package lists when it exits.
+# This function runs in a subshell, whose exit deletes the temporary package lists.
 plan_and_install() (
   to_unpack=()
   mkdir -p "$state"
@@ -204,7 +204,8 @@ plan_and_install() (
 # install_missing GROUP...: asks, then installs the packages of these groups that are missing.
 install_missing() {
   local line required=() optional=() needed has_news=$assume_yes
-  if [[ -n ${CXX:-} && " $* " == *" build "* ]]; then check_compiler; fi  # it is asked for the libraries
+  # The checks for libraries below run the compiler.
+  if [[ -n ${CXX:-} && " $* " == *" build "* ]]; then check_compiler; fi
   needed=$(packages_of "${@/#quick/}" | grep -vxFf <(packages_of optional)) || true
   while read -r line; do
     if [[ $needed == *"$line"* ]]; then required+=("$line") has_news=1; continue; fi
@@ -219,7 +220,7 @@ install_missing() {
   use_unpacked_boost
 }
 
-# install_build_packages [GROUP...]: also Clang, for a new quick build. The build works without it.
+# install_build_packages [GROUP...]: installs the build's packages. A new quick build also gets Clang, if possible.
 install_build_packages() {
   local clang=()
   if [[ -z ${CXX:-} && $(preset) == quick && $(cached KRAFTLAB_PRESET) != quick ]] &&
@@ -243,7 +244,8 @@ name_missing() {
   if command -v "${compiler[0]}" >/dev/null; then check_compiler; fi
   command -v apt-get >/dev/null || refuse_without_apt "${required[@]}"
   name_boost
-  if [[ $(apt_policy libboost-dev) == *' Packages'* ]]; then refuse_old_system; fi  # without lists, apt knows too little
+  # Without its package lists, apt cannot tell whether the system is too old.
+  if [[ $(apt_policy libboost-dev) == *' Packages'* ]]; then refuse_old_system; fi
   if apt_offers clang-19; then mapfile -t -O "${#required[@]}" required < <(lacking quick); fi
   removed=$(removed_by "${required[@]%%:*}")
   die "building kraftlab needs these packages of the system:" "${required[@]}" \
@@ -252,7 +254,7 @@ name_missing() {
     ${removed:+"to keep them, run ./lab build in a clone of kraftlab, which removes nothing"}
 }
 
-install_lab_packages() {  # install_lab_packages COMMAND ARGUMENT...
+install_lab_packages() {  # Usage: install_lab_packages COMMAND ARGUMENT...
   local toml folder
   [[ $1 == start || $1 == grade ]] || return 0
   shift

@@ -12,35 +12,37 @@
 
 namespace kraftlab {
 
-// course_commands.cc
+// course_commands.cc defines the next three functions.
 
-// "passed", "begun", or empty.
+// Returns the learner's state in the lab: "passed", "begun", or an empty string.
 const char* state_of(const Places& places, const Progress& progress, const LabFiles& lab);
-// The languages of app/; none if a lab has one starter for all.
+// Returns the languages of the lab's starters in app/, or nothing if one starter serves all.
 std::vector<std::string> starters_of(const LabFiles& lab);
-// app/ itself, or app/LANGUAGE where a lab has starters in several. Without a language, the usual one.
+// Returns the starter's folder: app/ itself, or app/LANGUAGE if the lab has several starters. An
+// empty `language` chooses the lab's default.
 Result<std::filesystem::path> starter_of(const LabFiles& lab, const std::string& language);
 
-// help_commands.cc
+// help_commands.cc defines the functions below.
 
 // The hints of the current step and of the rule that the latest run failed; all of the lab's if no
 // rule has failed.
 struct OfferedHints {
   std::string rule;
-  int step = 0;                    // 0: no step with hints is left
-  std::vector<int> numbers;        // of their files
-  std::vector<std::string> texts;  // Markdown, for the learner's language and client
-  size_t open = 0;                 // so many, from the first on, have been read
+  int step = 0;                    // The step of these hints, or 0 if no open step has hints.
+  std::vector<int> numbers;        // The numbers of the hints' files.
+  std::vector<std::string> texts;  // The hints in Markdown, for the learner's language and client.
+  size_t open = 0;                 // How many of the hints, from the first on, have been read.
 };
 OfferedHints hints_of(const Places& places, const LabFiles& lab);
 
 struct ReferenceSolution {
   std::filesystem::path folder;
-  bool is_alike = false;  // in the language of the learner's program
-  std::vector<std::pair<std::string, std::string>> files;  // name and text
+  bool is_alike = false;  // Whether it is in the language of the learner's program.
+  std::vector<std::pair<std::string, std::string>> files;  // The name and the text of each file.
 };
 
-// The one that is most like the learner's program comes first. Fails until the lab is passed.
+// Returns the reference solutions. The one that is most like the learner's program comes first.
+// Fails until the lab is passed.
 Result<std::vector<ReferenceSolution>> references_of(const Places& places, const LabFiles& lab);
 
 }  // namespace kraftlab

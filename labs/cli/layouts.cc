@@ -25,7 +25,7 @@ uint16_t port_of_address(const std::string& address) {
   return static_cast<uint16_t>(std::atoi(&address[address.rfind(':') + 1]));
 }
 
-// 0 if no registry runs in that folder.
+// Returns the port of the schema registry that runs in that folder, or 0 if none runs.
 uint16_t registry_port_in(const std::filesystem::path& folder) {
   const auto registry = find_registry(folder);
   return registry ? port_of_address(registry->url) : uint16_t{0};

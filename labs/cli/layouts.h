@@ -15,7 +15,8 @@ namespace kraftlab {
 
 inline constexpr std::array layout_names = {"single", "two-brokers", "three-nodes"};
 
-// What runs now: one of `layout_names`, the size of another cluster, "drill", or nothing.
+// Names the running layout: one of `layout_names`, the size of another cluster, "drill", or an
+// empty string if nothing runs.
 std::string running_layout(const Places& places);
 
 int switch_layout(const Places& places, const std::string& wanted);
@@ -26,10 +27,11 @@ LayoutOptions options_to_keep(const RunningLayout& running);
 // Describes what runs now, so that restore_layouts() can start it again: a line for the broker of
 // ./lab up, and a line for a cluster.
 std::string save_layouts(const RunningLayout& running);
-// Returns an exit status, and prints what ./lab switch prints.
+// Starts what save_layouts() described. It prints what ./lab switch prints, and returns an exit
+// status.
 int restore_layouts(RunningLayout& running, const std::string& saved);
 
-// cluster_commands.cc. `size` is a number of nodes, or "two-brokers".
+// Starts a cluster (in cluster_commands.cc). `size` is a number of nodes, or "two-brokers".
 int start_cluster(RunningLayout& layout, const std::string& size, const std::string& port,
                   bool is_secure, bool is_switched);
 

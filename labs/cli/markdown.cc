@@ -115,7 +115,7 @@ class NumberedListReader : public MarkdownReader {
   std::vector<std::string> headings_;
   std::vector<NumberedItem> items_;
   NumberedItem item_;
-  std::string text_;  // of the current heading or item
+  std::string text_;  // The text of the current heading or item.
   int depth_ = 0;
   bool is_in_section_ = false;
   bool is_wanted_list_ = false;
@@ -123,7 +123,8 @@ class NumberedListReader : public MarkdownReader {
   bool is_in_example_ = false;
 };
 
-// md4c reports no positions, but a path without escapes points into the text that it reads.
+// Collects the paths of the diagrams. md4c reports no positions, but a path without escapes points
+// into the text that it reads.
 class DiagramReader : public MarkdownReader {
  public:
   explicit DiagramReader(std::string_view markdown) : markdown_(markdown) {}
@@ -159,7 +160,8 @@ std::string with_plain_paths(std::string markdown) {
   return markdown;
 }
 
-// An empty address leaves only the alternative text. An image by reference stays as it is.
+// Replaces each diagram's path with `address_of(path)`. An empty address leaves only the
+// alternative text. An image by reference stays as it is.
 std::string with_diagrams_at(const std::string& markdown,
                              const std::function<std::string(const std::string&)>& address_of) {
   const std::string plain = with_plain_paths(markdown);
@@ -210,7 +212,8 @@ std::string with_embedded_diagrams(const std::string& markdown, const Places& pl
                                    const fs::path& folder) {
   return with_diagrams_at(markdown, [&](const std::string& path) -> std::string {
     constexpr uintmax_t diagram_bytes_max = 256U << 10U;
-    std::error_code error;  // then a path is empty, and a size is the largest number
+    // After an error, a path is empty and a size is the largest number, so the checks below fail.
+    std::error_code error;
     const fs::path file = fs::canonical(folder / path, error);
     const auto is_in = [&](const fs::path& allowed) {
       const std::string root = fs::canonical(allowed, error);

@@ -9,14 +9,16 @@
 
 namespace kraftlab {
 
-// In any usual encoding. If the file cannot be decoded, the reader gets the reason as its text.
+// Reads a Markdown file in any usual encoding. If the file cannot be decoded, the reader gets the
+// reason as its text.
 std::string read_markdown(const std::filesystem::path& file);
 
 struct NumberedItem {
-  std::string text;           // one line that keeps only `code`; it begins with the title
-  std::string title = {};     // a bold sentence at the beginning, with its full stop
-  std::string example = {};   // the code blocks that name their language
-  std::string language = {};  // of the example
+  // The item as one line, beginning with the title. Of its markup, only `code` remains.
+  std::string text;
+  std::string title = {};     // The bold sentence that begins the item, with its full stop.
+  std::string example = {};   // The item's code blocks that name their language.
+  std::string language = {};  // The programming language of the example.
 };
 
 // The items of the numbered list under a heading "## ...".
@@ -26,7 +28,8 @@ std::vector<NumberedItem> numbered_items_under(const std::vector<std::string>& h
 // For the terminal: each diagram becomes its alternative text.
 std::string without_diagrams(const std::string& markdown);
 
-// For a copy in another folder. `origin` is the path from there to the original's folder.
+// Rewrites the diagrams' links for a copy in another folder. `origin` is the path from there to the
+// original's folder.
 std::string with_linked_diagrams(const std::string& markdown, const std::filesystem::path& origin);
 
 // For the console: each diagram becomes a data: URL, so that no address of the console serves an SVG

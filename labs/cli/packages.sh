@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # ./lab sets the folders
 # Finds which packages of labs/packaging/packages.txt are missing. Nothing here changes the system or uses the network.
 
-# packages_of GROUP...: "package: what it is for", a line each.
+# packages_of GROUP...: prints a line "package: what it is for" for each package of these groups.
 packages_of() {
   local name groups purpose group
   while read -r name groups purpose; do
@@ -11,7 +11,7 @@ packages_of() {
   done <"$root/labs/packaging/packages.txt"
 }
 
-read -ra compiler <<<"${CXX:-g++}"  # it may be "ccache g++"
+read -ra compiler <<<"${CXX:-g++}"  # CXX may have several words, as in "ccache g++".
 
 # The installer unpacks Boost here if installing it would remove another version.
 unpacked_boost=$state/boost
@@ -25,7 +25,7 @@ use_unpacked_boost
 # Where CMake looks for libraries before the system's folders, a line each.
 prefixes() { if [[ -n ${CMAKE_PREFIX_PATH:-} ]]; then printf '%s\n' "${CMAKE_PREFIX_PATH//:/$'\n'}"; fi; }
 
-# preprocess LINE...: with the include paths that CMake will give the compiler.
+# preprocess LINE...: runs the preprocessor on these lines, with the include paths that CMake will give the compiler.
 preprocess() {
   local prefix flags
   read -ra flags <<<"${CPPFLAGS:-} ${CXXFLAGS:-}"
@@ -33,12 +33,12 @@ preprocess() {
   printf '%s\n' "$@" | "${compiler[@]}" "${flags[@]}" -std=c++23 -x c++ -E -P - 2>/dev/null
 }
 
-have_header() {  # without a compiler, the usual folders tell
+have_header() {  # Without a compiler, the usual include folders are searched.
   preprocess "#if !__has_include(<$1>)" '#error' '#endif' >/dev/null ||
     [[ -r /usr/include/$1 || -r /usr/include/$HOSTTYPE-linux-gnu/$1 ]]
 }
 
-have_library() {  # have_library NAME
+have_library() {  # Usage: have_library NAME
   local file prefix
   for file in "lib$1.a" "lib$1.so"; do
     if [[ $("${compiler[@]}" -print-file-name="$file" 2>/dev/null) == /* ]]; then return; fi
@@ -49,12 +49,12 @@ have_library() {  # have_library NAME
   return 1
 }
 
-# elsewhere PACKAGE COLUMN: of its row in the table for other systems. Empty if there is none.
+# elsewhere PACKAGE COLUMN: prints that column of the package's row in packages_elsewhere.txt, if there is one.
 elsewhere() {
   awk -v package="$1" -v column="$2" '$1 == package { print $column }' "$root/labs/packaging/packages_elsewhere.txt"
 }
 
-probes_succeed() {  # probes_succeed PACKAGE
+probes_succeed() {  # Whether a header, module or command that packages_elsewhere.txt lists for package $1 exists.
   local probe probes prefix path=${PKG_CONFIG_PATH:-}
   while read -r prefix; do path+=:$prefix/lib/pkgconfig:$prefix/share/pkgconfig; done < <(prefixes)
   IFS=, read -ra probes < <(elsewhere "$1" 2)
@@ -69,7 +69,7 @@ probes_succeed() {  # probes_succeed PACKAGE
   return 1
 }
 
-# Such as 1.83, if Boost 1.81 or later (Asio, Boost.URL) is installed.
+# Prints Boost's version, such as 1.83. Fails unless 1.81 or later (Asio, Boost.URL) is installed.
 installed_boost() {
   local header version
   version=$(preprocess '#include <boost/version.hpp>' BOOST_VERSION) || version=0
@@ -87,7 +87,7 @@ package_installed() {
 }
 
 have_package() {
-  case $1 in  # another way of having the program is as good
+  case $1 in  # A program that was installed in another way counts too.
     g++) command -v "${compiler[0]}" >/dev/null || package_installed "$1" ;;
     cmake) command -v cmake >/dev/null || package_installed "$1" ;;
     ninja-build) command -v ninja >/dev/null || package_installed "$1" ;;
@@ -101,7 +101,8 @@ have_package() {
     postgresql) command -v initdb >/dev/null || ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 ;;
     python3) command -v python3 >/dev/null ;;
     python3-venv) python3 -c 'import ensurepip, venv' 2>/dev/null ;;
-    dpkg-dev) command -v dpkg-shlibdeps >/dev/null || ! command -v dpkg-deb >/dev/null ;;  # else no package is made
+    # Without dpkg-deb, no Debian package is made, so dpkg-dev is not needed.
+    dpkg-dev) command -v dpkg-shlibdeps >/dev/null || ! command -v dpkg-deb >/dev/null ;;
     nodejs) command -v node >/dev/null ;;
     curl | unzip | jq | kcat | patch | npm | shellcheck | chromium-headless-shell) command -v "$1" >/dev/null ;;
     # An engine that answers is enough; without one, only root can start one.

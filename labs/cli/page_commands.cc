@@ -35,7 +35,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// An answer with a status of HTTP other than 200.
+// Thrown to refuse a page's request with an HTTP status other than 200.
 struct PageRefusal {
   int status;
   std::string error;
@@ -52,7 +52,7 @@ Value or_page_refusal(Result<Value> result, int status) {
 
 std::vector<std::string> sorted_names_in(const fs::path& folder) {
   std::vector<std::string> names;
-  std::error_code error;  // no folder, no names
+  std::error_code error;  // A missing folder counts as empty.
   for (const auto& entry : fs::directory_iterator(folder, error)) {
     names.push_back(entry.path().filename().string());
   }
@@ -94,7 +94,8 @@ class CoursePage {
                          "LC_MESSAGES/console.mo");
     nlohmann::json labels = nlohmann::json::object();
     for (const auto& [id, label] : catalog.entries()) {
-      labels[adapted_text(id)] = adapted_text(label);  // as the page's files are
+      // Labels are adapted to the installation, as the page's files are.
+      labels[adapted_text(id)] = adapted_text(label);
     }
     answer.update({{"language", places_.language}, {"languages", languages}, {"labels", labels}});
     return answer;
@@ -182,7 +183,7 @@ class CoursePage {
     return progress;
   }
 
-  // The languages in which each lab of the path has a starter.
+  // Returns the languages in which every lab of the learning path has a starter.
   std::vector<std::string> starters_on_path() const {
     std::optional<std::vector<std::string>> common;
     for (const PathStep& step : path_.steps) {
@@ -238,7 +239,7 @@ class CoursePage {
         {"html", html(adapted_text(text_for(client, read_markdown(file))), file.parent_path())}};
   }
 
-  // `texts` has every text that this one may link to.
+  // Returns the rendered `text` at this address, and in `texts` every text that it may link to.
   nlohmann::json text(const std::string& address, Client client) const {
     const std::vector<PageText> texts = page_texts(places_, catalog_);
     const auto found = std::ranges::find(texts, address, &PageText::address);
@@ -299,7 +300,8 @@ class CoursePage {
                                  : starter_of(lab, "").value_or(fs::path());
   }
 
-  // What ./lab would install before it starts or grades this lab. Only a terminal can allow that.
+  // Returns the packages that ./lab would install before it starts or grades this lab. Only a
+  // terminal can allow that.
   std::vector<std::string> missing_packages(const LabFiles& lab) const {
     constexpr std::chrono::seconds time_max{30};
     if (!read_file(places_.labs() / "packaging/packages.txt").contains("lab-" + lab.id)) {
@@ -345,7 +347,8 @@ class CoursePage {
     nlohmann::json answer = summary(files);
     answer.update(steps(files));
     const Client client = client_in(is_begun ? work : starter);
-    const bool is_equipped = word("equipped") == "1";  // each check starts a program
+    // With "equipped", the checks for missing packages are skipped, because each starts a program.
+    const bool is_equipped = word("equipped") == "1";
     answer.update(
         text("/lab/" + files.id + (word("text").empty() ? "" : "/" + word("text")), client));
     answer.update(
@@ -409,7 +412,8 @@ Result<int> answer_page(const Places& places, const Arguments& arguments) {
         "{}\n",
         json_line({{"status", refused.status}, {"error", refused.error}, {"next", refused.next}}));
     return 1;
-  } catch (const std::invalid_argument& mistake) {  // in the files of a teacher's lab
+    // The files of a teacher's lab contain a mistake.
+  } catch (const std::invalid_argument& mistake) {
     fmt::print("{}\n", json_line({{"status", 500},
                                   {"error", mistake.what()},
                                   {"next", "correct that file, and reload this page"}}));
@@ -418,12 +422,13 @@ Result<int> answer_page(const Places& places, const Arguments& arguments) {
 }
 
 Result<int> grade_for_page(const Places& usual, const Arguments& arguments) {
-  prctl(PR_SET_PDEATHSIG, SIGTERM);  // not SIGKILL: if the console is killed, the run must end, too
+  // If the console is killed, the run must end too. SIGTERM, unlike SIGKILL, lets it clean up.
+  prctl(PR_SET_PDEATHSIG, SIGTERM);
   const nlohmann::json asked = TRY(page_question_in(arguments));
   Places places = usual;
   places.language = language_of(asked.value("lang", ""));
-  // The installed command looks for it at each call, and the learner may have made it since the
-  // console's start.
+  // The installed command looks for the virtual environment at each call, and the learner may have
+  // made it since the console's start.
   if (const fs::path python = places.state / "venv/bin/python";
       installation() && from_environment("LAB_PYTHON").empty() && fs::exists(python)) {
     setenv("LAB_PYTHON", python.c_str(), 1);

@@ -10,7 +10,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Relative to the folder. A symbolic link could lead anywhere, and NAME.ru.md is a translation.
+// Returns paths relative to the folder. It skips symbolic links, which could lead anywhere, and
+// translations such as NAME.ru.md.
 std::vector<std::string> markdown_files_in(const fs::path& folder) {
   std::vector<std::string> names;
   std::error_code error;  // a class's copy of the labs may lack a folder

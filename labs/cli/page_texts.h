@@ -13,14 +13,15 @@
 namespace kraftlab {
 
 struct PageText {
-  std::string path;     // of the English file, from the checkout on: "notes/topic.md"
-  std::string address;  // in the console: "/notes/topic.md"; "/lab/01" for that lab's README.md
+  std::string path;  // The English file's path in the checkout, such as "notes/topic.md".
+  // The address in the console: "/notes/topic.md", or "/lab/01" for that lab's README.md.
+  std::string address;
   std::filesystem::path file;
 };
 
 std::vector<PageText> page_texts(const Places& places, const std::vector<LabFiles>& catalog);
 
-// CommonMark with tables. HTML in the text stays text.
+// Renders CommonMark with tables. HTML in the text stays text.
 std::string html_of_markdown(std::string_view markdown);
 
 }  // namespace kraftlab

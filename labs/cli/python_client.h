@@ -1,4 +1,4 @@
-// The Kafka client of the starters in Python.
+// Finds and installs the Kafka client that the Python starters need.
 #pragma once
 
 #include <filesystem>
@@ -10,7 +10,8 @@ namespace kraftlab {
 // Whether the program in this folder needs a package that install_python_client() provides.
 bool lacks_python_client(const Places& places, const std::filesystem::path& program);
 
-// ./lab install-python: into a virtual environment in the state folder, where lab-python finds it.
+// ./lab install-python: installs the client into a virtual environment in the state folder, where
+// lab-python finds it.
 int install_python_client(const Places& places);
 
 }  // namespace kraftlab

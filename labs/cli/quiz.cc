@@ -47,7 +47,8 @@ void explain_answer(const AskedQuestion& question, const Translation& words) {
   fmt::print("\n");
 }
 
-// Nothing if the learner skips the question, or the input ends.
+// Asks the question, and returns the index of the choice. Returns nothing if the learner skips it,
+// or the input ends.
 std::optional<size_t> ask_for_choice(const AskedQuestion& question, const Translation& words) {
   const Message kind = question.is_prediction ? msg("What do you predict?") : msg("Question");
   fmt::print("{}\n", styled("1", words(msg("Step {} · {}", question.step, kind))));

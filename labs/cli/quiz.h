@@ -15,7 +15,7 @@ int run_quiz(const Places& places, const std::string& wanted, bool json);
 // Compares the predictions for the steps that were not done `before` with what happened.
 void print_predictions(const Checklist& list, const Checklist& before, const Translation& words);
 
-// Empty if no question is open.
+// Returns the sentence that invites the learner to ./lab quiz. It is empty if no question is open.
 Message quiz_invitation(const Checklist& list, const std::string& lab);
 
 // Only a revealed question has its explanations and its correct choice.

@@ -31,7 +31,7 @@ bool send_whole(const Descriptor& socket, std::string_view bytes) {
   return true;
 }
 
-// False at the end of the stream.
+// Appends received data to `bytes`. Returns false at the end of the stream.
 bool receive_more(const Descriptor& socket, std::string& bytes) {
   std::array<char, 16U << 10> piece{};
   const ssize_t size = recv(socket.get(), piece.data(), piece.size(), 0);

@@ -15,14 +15,14 @@ namespace kraftlab {
 
 using kafka::Result;
 
-// Serves the next connection.
+// Accepts the next connection, and replies with what `handle` returns for its command.
 void take_run_order(const Descriptor& listener,
                     const std::function<Result<std::string>(const std::string&)>& handle);
 
-// The output of one command.
+// Sends one command to the socket `run`, and returns its output.
 Result<std::string> ask_nodes_of_run(const std::string& run, const std::string& order);
 
-// `./lab cluster WORDS` inside ./lab run.
+// Runs `./lab cluster WORDS` inside ./lab run, and returns the exit status.
 int order_nodes_of_run(const std::string& run, const std::string& order);
 
 }  // namespace kraftlab

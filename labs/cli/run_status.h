@@ -16,11 +16,11 @@ namespace kraftlab {
 
 class RunStatus {
  public:
-  // Without a ticker, the files are not the learner's own.
+  // There is no ticker if the graded files are not the learner's own.
   RunStatus(const Translation& words, GradeEvents& events, std::optional<StepTicker> ticker)
       : words_(words), events_(events), ticker_(std::move(ticker)) {}
 
-  // For RunPlan::observe.
+  // Updates the status. The run calls this after each look at the evidence (RunPlan::observe).
   void operator()(const Model& model, const Standing& standing, int64_t idle_ms);
 
  private:

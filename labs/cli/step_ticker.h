@@ -14,7 +14,8 @@ class StepTicker {
  public:
   StepTicker(const Places& places, const LabFiles& lab);
 
-  // The last step that this look at the run has completed; none: it has completed none.
+  // Stores the steps that the run has completed since the last call. Returns the last of them, if
+  // there is one.
   std::optional<int> look(const Model& model, const Standing& standing, int64_t idle_ms);
 
  private:

@@ -46,7 +46,7 @@ std::vector<TextVersion> read_text_versions(const std::filesystem::path& file,
 
 kafka::Result<> append_text_version(const std::filesystem::path& file, const std::string& key,
                                     const TextVersion& version) {
-  std::error_code ignored;  // the write below tells
+  std::error_code ignored;  // If the folder cannot be created, the write below reports the error.
   std::filesystem::create_directories(file.parent_path(), ignored);
   const std::string line =
       fmt::format("{} {} {} {}\n", key, version.language.empty() ? "en" : version.language,

@@ -18,10 +18,11 @@ struct TextVersion {
   std::string copy_checksum;
 };
 
-// It ignores what depends on the installation: the command's name, and the paths to its files.
+// Returns a checksum that ignores what depends on the installation: the command's name, and the
+// paths to its files.
 std::string checksum_of_text(std::string text);
 
-// The latest comes first. `key` is LAB/NAME.
+// Returns the known versions of the text `key` (LAB/NAME), the latest first.
 std::vector<TextVersion> read_text_versions(const std::filesystem::path& file,
                                             const std::string& key);
 kafka::Result<> append_text_version(const std::filesystem::path& file, const std::string& key,

@@ -52,7 +52,7 @@ void hold_broker(const Translation& words, const Environment& variables, const R
   }
 }
 
-// The first and the last few.
+// Prints the title, and the first and the last few lines.
 void print_excerpt(const std::string& title, const std::vector<std::string>& lines) {
   constexpr size_t edge = 4;
   fmt::print("\n{}\n", styled("1", title));
@@ -103,7 +103,8 @@ void print_topic_records(const Translation& words, const Model& model) {
   }
 }
 
-// The first build makes that program in its last stage, and lab 01 does not wait for it.
+// Prints what kraftlab-diagnose finds. That program may be missing: the first build makes it last,
+// and lab 01 does not wait for it.
 void print_diagnoses(const Places& places, const fs::path& evidence) {
   const fs::path program = places.dist / "libs/kraftlab-diagnose";
   if (!fs::exists(program)) {
@@ -119,7 +120,7 @@ void print_diagnoses(const Places& places, const fs::path& evidence) {
   }
 }
 
-// Of the lab's trials, only this one's evidence stays. Returns its name.
+// Deletes the lab's earlier trials, and keeps only this one's evidence. Returns that file's name.
 std::string keep_only_latest(const fs::path& tries, const LabCode& lab, const std::string& id) {
   for (const fs::path& file : std::set<fs::path>(fs::directory_iterator(tries), {})) {
     if (file.filename().string().starts_with(fmt::format("try-{}-", lab.id))) {

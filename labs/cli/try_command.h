@@ -8,12 +8,13 @@
 
 namespace kraftlab {
 
-// `holds`: it prints the variables instead of starting the program, and waits for Ctrl-C.
+// With `holds`, it prints the variables instead of starting the program, and waits for Ctrl-C.
 // Returns 1 if a program has failed, and otherwise 0.
 Result<int> try_solution(const Places& places, const LabCode& lab, RunPlan plan, bool holds,
                          GradeEvents& events);
 
-// The console draws the latest trial of each lab, whose id begins with "try-". None: no such trial.
+// Returns the evidence file of a trial (a run of ./lab try), if it exists. Only the latest trial of
+// each lab is kept, and its id begins with "try-".
 std::optional<std::filesystem::path> evidence_of_trial(const Places& places, const std::string& id);
 
 }  // namespace kraftlab

@@ -1,4 +1,4 @@
-// ./lab watch: grades on each save, and has keys for the way through the course.
+// ./lab watch: grades on each save, and has keys for hints and for the next lab.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -31,7 +31,8 @@ enum class WatchAction : uint8_t { Grade, Hint, Next, List, Quit };
 
 struct WatchKey {
   WatchAction action;
-  std::array<std::string_view, 4> keys;  // also what the same key gives on a Russian keyboard
+  // The Latin letters, and those that the same key gives on a Russian keyboard.
+  std::array<std::string_view, 4> keys;
 };
 
 constexpr std::array watch_keys = {
@@ -56,7 +57,7 @@ std::optional<WatchAction> action_of_key(std::string_view key) {
 
 using Files = std::map<fs::path, std::string>;
 
-// The files of a folder with what is in them.
+// Returns the contents of the folder's source files, by name.
 Files files_in(const fs::path& folder) {
   constexpr uintmax_t size_max = 1 << 20;
   Files files;
@@ -70,7 +71,7 @@ Files files_in(const fs::path& folder) {
   return files;
 }
 
-// Whether one that was there is another now.
+// Whether a file that exists in both snapshots has changed.
 bool differ(const Files& before, const Files& after) {
   return std::ranges::any_of(before, [&](const auto& file) {
     const auto found = after.find(file.first);
@@ -110,15 +111,16 @@ class Watcher {
   void grade() {
     const Files before = files_in(folder_);
     grade_lab(places_, lab_.id, options_);
-    watch_->wait_ms(0);  // what the program itself wrote into its folder
-    // Once only: what differs each time is written by the program, and not saved.
+    watch_->wait_ms(0);  // Discard the events for files that the program itself wrote.
+    // Grade again if a file changed meanwhile, but only once: a file that changes each time is
+    // written by the program.
     if (differ(before, files_in(folder_))) {
       grade_lab(places_, lab_.id, options_);
       watch_->wait_ms(0);
     }
   }
 
-  // Begins it in the language of this one, if it has such a starter.
+  // Starts the next lab, in the current lab's language if it has such a starter.
   Result<> go_to_next_lab() {
     const auto chapters = TRY(load_chapters(places_.labs()));
     const Path path = TRY(load_path(places_.labs(), chapters));
@@ -131,7 +133,7 @@ class Watcher {
     const bool has_starter = fs::exists(next->folder / "app" / language / "run");
     const bool is_begun = fs::exists(places_.work() / next->work_name());
     if (start_lab(places_, next->id, has_starter && !is_begun ? language : "") != 0) {
-      return {};  // it has said why
+      return {};  // start_lab() has printed the reason.
     }
     options_.solution.clear();
     return turn_to(next->id);

@@ -21,7 +21,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Relative to the lab's folder.
+// Returns the paths of the texts that are copied, relative to the lab's folder.
 std::vector<std::string> names_of_work_texts(const LabFiles& lab) {
   std::vector<std::string> names = {"README.md"};
   std::error_code no_stages;
@@ -35,12 +35,13 @@ std::vector<std::string> names_of_work_texts(const LabFiles& lab) {
 }
 
 Result<> write_whole_text(const fs::path& file, const std::string& text) {
-  std::error_code ignored;  // the write below tells
+  std::error_code ignored;  // If the folder cannot be created, the write below reports the error.
   fs::create_directories(file.parent_path(), ignored);
   return replace_file(file, text);
 }
 
-// Diagrams are links into the lab's folder, which an upgrade can move.
+// Whether the copy has the current links to diagrams. They lead into the lab's folder, which an
+// upgrade can move.
 bool has_diagram_links_of(const std::string& current, const std::string& copy) {
   return std::ranges::all_of(split_at('\n', current), [&](const std::string& line) {
     const size_t end = line.find(".svg>)");
@@ -92,7 +93,8 @@ class WorkText {
       remember(version->language, copy);
       return false;
     }
-    TRY(write_whole_text(backup / name_, copy));  // the checksum overlooks an edited path
+    // Keep a backup, because the checksum does not notice an edited path.
+    TRY(write_whole_text(backup / name_, copy));
     TRY(write(version->language, work_));
     return true;
   }
@@ -134,7 +136,8 @@ class WorkText {
     }
   }
 
-  // Those written here, those of the releases, and the current one if that is the copy.
+  // Returns the versions that the copy may be: those written here, those of the releases, and the
+  // current text if the copy equals it.
   [[nodiscard]] std::vector<TextVersion> versions_for(const std::string& copy) const {
     const std::string checksum = checksum_of_text(copy);
     std::vector<TextVersion> known = read_text_versions(versions_file_, key_);
@@ -153,7 +156,8 @@ class WorkText {
     return known;
   }
 
-  // An edited copy began as the version that was last written here, or else as any known one.
+  // Warns if an edited copy may be outdated. It began as the version that was last written here, or
+  // else as any known one.
   [[nodiscard]] Result<> report_if_outdated(const std::vector<TextVersion>& known) const {
     const std::vector<TextVersion> own = read_text_versions(versions_file_, key_);
     if (!own.empty() && is_current(own.front())) {

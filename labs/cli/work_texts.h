@@ -9,8 +9,8 @@
 
 namespace kraftlab {
 
-// Each text in the learner's language, under its English name, which verdicts use. `folder` is
-// about to become the work folder.
+// Writes each text in the learner's language, under its English name, which verdicts use. `folder`
+// is about to become the work folder.
 Result<> write_work_texts(const Places& places, const LabFiles& lab, Client client,
                           const std::filesystem::path& folder);
 

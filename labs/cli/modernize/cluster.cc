@@ -91,7 +91,8 @@ std::vector<const Service*> ensemble_of(const Service& broker, const Words& addr
       return std::ranges::count(each->hosts(), address.substr(0, address.find(':'))) > 0;
     });
   });
-  if (found.empty()) {  // through a link, or a port of this machine
+  // The broker reaches ZooKeeper through a link, or through a port of the host.
+  if (found.empty()) {
     const Words needed = needed_by(broker);
     std::ranges::copy_if(zookeepers, std::back_inserter(found), [&](const Service* each) {
       return zookeepers.size() == 1 || std::ranges::count(needed, each->name) > 0;
@@ -233,7 +234,8 @@ std::vector<TextChange> OldCluster::zookeeper_in(std::string_view text) const {
     for (const std::string& each : zookeeper_addresses) {
       const std::string host = each.substr(0, each.find(':'));
       const size_t colon = at + host.size();
-      const bool is_default = at >= 2 && text.substr(at - 2, 2) == ":-";  // ${ZK:-zk:2181}
+      // The address may be a variable's default, as in ${ZK:-zk:2181}.
+      const bool is_default = at >= 2 && text.substr(at - 2, 2) == ":-";
       if ((at > 0 && is_in_host(text[at - 1]) && !is_default) ||
           !text.substr(at).starts_with(host) || colon + 1 >= text.size() ||
           (text[colon] != ':' && text[colon] != ' ')) {

@@ -12,22 +12,23 @@ namespace kraftlab {
 enum class ServiceRole {
   Other,
   ZooKeeper,
-  OldBroker,  // it uses ZooKeeper
+  OldBroker,  // A broker that uses ZooKeeper.
   KRaftNode,
-  Tool,  // it has a broker's image and runs something else
+  Tool,  // A service that has a broker's image but runs something else.
 };
 
 std::vector<ServiceRole> roles_of(const std::vector<Service>& services, const ReadFile& read_file);
 
 // The name that the image apache/kafka has for a variable of the service's image.
 std::string todays_variable(const std::string& name, const Service& service);
-// The value of the variable that has this name in apache/kafka; "": there is none.
+// Returns the value of the variable that has this name in apache/kafka, or "" if it is not set.
 std::string todays_value(const Service& service, std::string_view name);
 
-// A program that starts the broker in some image, and is not in apache/kafka.
+// Whether the program starts the broker in some older image, and is missing from apache/kafka.
 bool starts_old_broker(std::string_view program);
 
-// The scripts that a service runs from its volumes; nothing for one that cannot be read.
+// Returns the path and the text of each script that the service runs from its volumes. An
+// unreadable script has no text.
 std::vector<std::pair<std::string, std::optional<std::string>>> mounted_scripts(
     const Service& service, const ReadFile& read_file);
 
@@ -35,18 +36,19 @@ std::vector<std::pair<std::string, std::optional<std::string>>> mounted_scripts(
 struct OldCluster {
   std::vector<const Service*> brokers;
   std::vector<const Service*> zookeepers;
-  Words zookeeper_addresses;  // "host", with any port, or "host:port"
+  Words zookeeper_addresses;  // Each address is "host:port", or "host" for any port.
   std::string chroot;
-  std::string address;  // of a broker, for containers; known once the brokers are translated
+  // A broker's address for other containers. It is set once the brokers are translated.
+  std::string address;
 
-  // Where the text has an address of this ZooKeeper: "zk:2181", or "zk 2181" as nc takes it.
+  // Finds this ZooKeeper's addresses in the text: "zk:2181", or "zk 2181" as nc takes it.
   std::vector<TextChange> zookeeper_in(std::string_view text) const;
 };
 
 std::vector<OldCluster> clusters_of(const std::vector<Service>& services,
                                     const std::vector<ServiceRole>& roles);
 
-// The services that it names in depends_on, links, volumes_from or network_mode.
+// Returns the services that `service` names in depends_on, links, volumes_from or network_mode.
 Words needed_by(const Service& service);
 
 }  // namespace kraftlab

@@ -18,8 +18,8 @@ namespace {
 struct TypedOption {
   size_t first_word = 0;
   size_t last_word = 0;
-  std::string flag;   // "--topic"
-  std::string value;  // as the tool gets it
+  std::string flag;   // For example, "--topic".
+  std::string value;  // The value as the tool receives it from the shell.
   // The value's place in the text, inside its quotes.
   size_t value_begin = 0;
   size_t value_end = 0;

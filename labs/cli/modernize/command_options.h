@@ -18,13 +18,13 @@ struct OldOptions {
   std::string_view tool;             // the old name, such as kafka-simple-consumer-shell
   std::string_view broker;           // the address that replaces ZooKeeper's
 
-  // True for FLAG and FLAG=VALUE.
+  // Whether the command has this option, as FLAG or as FLAG=VALUE.
   [[nodiscard]] bool has(std::string_view flag) const;
   // Today, kafka-configs does what kafka-topics --alter --config did.
   [[nodiscard]] bool needs_kafka_configs() const;
 };
 
-// Returns a sentence for each change.
+// Adds the translation of the options to `changes`. Returns a sentence for each change.
 std::vector<std::string> change_options(const OldOptions& old, TextChanges& changes);
 
 }  // namespace kraftlab

@@ -7,9 +7,9 @@
 
 namespace kraftlab {
 
-// The numbers in a text, which are the ports that it may use.
+// Returns all numbers in a text. Any of them may be a port that is in use.
 std::set<std::string> numbers_in(std::string_view text);
-// The first number from `first` on that is not taken. It is taken afterwards.
+// Returns the first number from `first` on that is not in `taken`, and adds it to `taken`.
 std::string take_number(int first, std::set<std::string>& taken);
 
 }  // namespace kraftlab

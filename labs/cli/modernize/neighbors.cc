@@ -12,10 +12,12 @@
 namespace kraftlab {
 namespace {
 
-// Programs that work with the brokers alone. A variable with the prefix named ZooKeeper.
+// A program that no longer needs ZooKeeper, but only the brokers. Its variables begin with
+// `prefix`.
 struct Companion {
   std::string_view prefix;
-  std::string_view brokers;  // the variable that must name a broker; * is the old one's beginning
+  // The variable that must name a broker. A * stands for the beginning of the old variable's name.
+  std::string_view brokers;
   std::string_view scheme;
 };
 constexpr std::array companions = {
@@ -30,7 +32,7 @@ constexpr std::array companions = {
 // Parts of the names of images that keep their own data in ZooKeeper.
 constexpr std::array zookeeper_users = {"solr",  "hbase",  "nifi",  "clickhouse", "pinot", "druid",
                                         "storm", "hadoop", "drill", "pulsar",     "flink", "dubbo"};
-// These read Kafka's metadata from ZooKeeper, or show ZooKeeper itself.
+// Parts of the names of images that read Kafka's metadata from ZooKeeper, or show ZooKeeper itself.
 constexpr std::array zookeeper_readers = {"kafka-manager", "cmak",   "zoonavigator",  "zkui",
                                           "zookeeper",     "burrow", "offset-monitor"};
 
@@ -45,7 +47,8 @@ bool names_zookeeper(const Service& service, const std::string& value, const Old
          std::ranges::count(cluster.zookeeper_addresses, text) > 0;
 }
 
-// False: the variable stays.
+// Replaces a variable that names ZooKeeper with one that names a broker. Returns false if the
+// variable must stay.
 bool change_variable(const Service& service, const std::string& name, const OldCluster& cluster,
                      ComposeChanges& changes) {
   const bool is_kafdrop = service.text("image").contains("kafdrop");
@@ -72,7 +75,8 @@ bool change_variable(const Service& service, const std::string& name, const OldC
   return true;
 }
 
-// A variable for one field of a topic stays. One for whole topics must be replaced to split them.
+// Splits KAFKA_CREATE_TOPICS into topics. A variable for one field of a topic stays. A variable
+// that holds whole topics is expanded, so that they can be split.
 Words topics_to_create(const Service& broker) {
   std::string separator = todays_value(broker, "KAFKA_CREATE_TOPICS_SEPARATOR");
   separator = separator.empty() ? "," : (separator.contains("\\n") ? "\n" : separator);
@@ -139,7 +143,7 @@ bool change_neighbor(const Service& service, const OldCluster& cluster, ComposeC
   return still_asks;
 }
 
-// name:partitions:replicas:policy, ...
+// Each topic in KAFKA_CREATE_TOPICS has the form name:partitions:replicas:policy.
 void add_topics_service(const Service& broker, const std::string& name, const OldCluster& cluster,
                         ComposeChanges& changes) {
   Words commands;

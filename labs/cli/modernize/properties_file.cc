@@ -1,4 +1,4 @@
-// A properties file: of a broker, of a client, or of ZooKeeper.
+// Translates the properties file of a broker, of a client, or of ZooKeeper.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,8 +16,8 @@ namespace {
 // Old settings of clients, and what replaced them.
 struct ClientSetting {
   std::string_view old_name;
-  std::string_view name;   // empty: none
-  std::string_view value;  // empty: the same
+  std::string_view name;   // The new name, or empty if nothing replaced the setting.
+  std::string_view value;  // The new value, or empty if the value stays.
 };
 constexpr std::array client_settings = {
     ClientSetting{"zookeeper.connect", "bootstrap.servers", "localhost:9092"},
@@ -74,7 +74,8 @@ std::vector<Setting> todays_client(std::vector<Setting> settings) {
   return settings;
 }
 
-// The first settings are the properties, in their order.
+// Returns the translated settings. The result begins with one entry for each property, in the same
+// order.
 std::vector<Setting> translated(const Properties& properties) {
   std::vector<Setting> settings;
   std::string addresses;
@@ -149,12 +150,12 @@ class WrittenProperty {
   }
 
  private:
-  // Comments have lines of their own: behind a value they would belong to it.
+  // Inserts a comment above the property. Behind the value, it would be a part of the value.
   void say(std::string_view why, TextChanges& changes) const {
     changes.insert(begin_, comment_lines(why, "# ", newline_of(text_)));
   }
 
-  // Passes over the breaks between continued lines.
+  // Whether the property ends here. It first skips the breaks between continued lines.
   bool is_at_end() {
     while (text_.substr(at_).starts_with("\\\n") || text_.substr(at_).starts_with("\\\r\n")) {
       at_ = std::min(text_.find_first_not_of(" \t\f", text_.find('\n', at_) + 1), text_.size());
@@ -167,7 +168,7 @@ class WrittenProperty {
     }
   }
   bool is_unicode_escape() const { return text_.substr(at_).starts_with("\\u"); }
-  // In the value, which is UTF-8.
+  // Returns how many bytes the current character takes in the decoded value, which is UTF-8.
   size_t bytes_of_character() const {
     if (!is_unicode_escape()) {
       return 1;
@@ -183,10 +184,11 @@ class WrittenProperty {
 
   std::string_view text_;
   size_t begin_;
-  size_t at_;  // after the constructor: the property's end
+  size_t at_;  // The read position. After the constructor, it is the property's end.
   size_t key_begin_ = 0;
   size_t key_end_ = 0;
-  std::vector<size_t> places_;  // of each byte of the value, and of its end
+  // The position in the text of each byte of the value, and of the value's end.
+  std::vector<size_t> places_;
 };
 
 }  // namespace

@@ -140,12 +140,13 @@ std::vector<Mount> Service::mounts() const {
                   layer == layers.front() ? item_key(*each) : ""};
       Words parts = split_at(each->value().text, ":");
       if (parts.size() > 1 && !parts.back().starts_with('/') && !parts.back().starts_with('$')) {
-        parts.pop_back();  // ro, z
+        parts.pop_back();  // Drop the mount's mode, such as "ro" or "z".
       }
       if (!parts.empty()) {
         mount.target = parts.back();
         parts.pop_back();
-        mount.source = kafka::join_with(":", parts);  // C:\data
+        // The source may contain a colon, as in C:\data.
+        mount.source = kafka::join_with(":", parts);
       }
       mount.target = interpolated(mount.target, known);
       mount.target.erase(mount.target.find_last_not_of('/') + 1);
@@ -157,10 +158,11 @@ std::vector<Mount> Service::mounts() const {
 
 std::vector<std::string> Service::hosts() const {
   const std::string mode = text("network_mode");
-  if (mode == "host" || mode == "bridge") {  // no names are resolved there
+  // These network modes do not resolve the names of services.
+  if (mode == "host" || mode == "bridge") {
     return {"localhost", "127.0.0.1"};
   }
-  if (mode.contains(':')) {  // service:NAME
+  if (mode.contains(':')) {  // The mode service:NAME shares the network of that service.
     return {mode.substr(mode.find(':') + 1)};
   }
   Words names = {name, text("container_name"), text("hostname")};

@@ -12,29 +12,32 @@
 namespace kraftlab {
 
 struct Mount {
-  std::string source;  // empty: an anonymous volume
+  std::string source;  // The source is empty for an anonymous volume.
   std::string target;
-  std::string key;  // in the service's own list; empty: `extends` brings it
+  // The mount's key in the service's own list, or empty if it comes from `extends`.
+  std::string key;
 };
 
 struct Service {
   std::string name;
-  std::string base;                     // the service of this file that it extends
-  std::vector<const YamlNode*> layers;  // itself, then what it extends
-  Variables own;                        // its `environment`
-  Variables inherited;                  // from env_file and `extends`
-  Variables known;                      // from .env, for ${NAME}
-  std::vector<std::string> unread;      // files that it names, which cannot be read
+  std::string base;  // The service of the same file that this one extends.
+  // The service's own node, followed by the nodes that it extends.
+  std::vector<const YamlNode*> layers;
+  Variables own;                    // The variables in the service's own `environment`.
+  Variables inherited;              // The variables from env_file and `extends`.
+  Variables known;                  // The variables from .env, which replace ${NAME}.
+  std::vector<std::string> unread;  // The files that the service names, but that cannot be read.
   std::vector<std::shared_ptr<YamlNode>> other_files;
 
   const YamlNode* field(std::string_view key) const;
   bool owns(std::string_view key) const { return layers.front()->find(key) != nullptr; }
-  std::string text(std::string_view key) const;  // with variables replaced where they are known
+  // Returns a field's text, with the known variables replaced.
+  std::string text(std::string_view key) const;
   Variables variables() const;
   std::vector<Mount> mounts() const;
-  // The names under which containers find it, the best one first.
+  // Returns the host names under which containers find the service, the best one first.
   std::vector<std::string> hosts() const;
-  // Its entrypoint and its command, as a shell would take them.
+  // Returns the service's entrypoint and command as a shell script.
   std::string script() const;
   YamlPath path(YamlPath below = {}) const;
 };
@@ -44,7 +47,8 @@ std::vector<Service> services_in(const YamlNode& root, const ReadFile& read_file
 // Whether the path is that folder, or below it.
 bool is_within(const std::string& path, const std::string& folder);
 
-// The jar of a -javaagent in these options of a JVM, if no volume brings it; else empty.
+// Returns the jar of a -javaagent in these JVM options if no volume provides it, and otherwise an
+// empty string.
 std::string unmounted_agent(const std::string& options, const Service& service);
 
 // A command in either of Compose's forms, as a shell would take it.

@@ -13,7 +13,8 @@
 namespace kraftlab {
 namespace {
 
-// In apache/kafka, which has Bash and BusyBox, and in kraftlab's image.
+// The programs that exist both in apache/kafka, which has Bash and BusyBox, and in kraftlab's
+// image.
 constexpr std::array common_programs = {
     "CMD",   "CMD-SHELL", "NONE",   "sh",    "bash", "echo", "printf", "sleep",   "true",
     "false", "exit",      "test",   "[",     "[[",   "for",  "done",   "fi",      "}",
@@ -68,7 +69,7 @@ Rewritten for_cluster(std::string_view script, const OldCluster& cluster, Place 
   }
   TextChanges changes;
   for (const TextChange& found : cluster.zookeeper_in(made.text)) {
-    // An address behind an option or a = is for the program itself.
+    // An address after a ZooKeeper option or an = is for the program itself, and is not a wait.
     const std::string_view before = kafka::trim(std::string_view(made.text).substr(0, found.begin));
     const std::string_view word = before.substr(before.find_last_of(" \n") + 1);
     if (word.ends_with('=') || word.contains("zk") || word.contains("zoo")) {

@@ -12,7 +12,7 @@ namespace kraftlab {
 // Whether the image apache/kafka has every program that the script calls, once it is translated.
 bool runs_in_todays_image(std::string_view script, const Words& also = {});
 
-// todays_command(), and a wait for ZooKeeper becomes a wait for a broker.
+// Applies todays_command(), and turns a wait for ZooKeeper into a wait for a broker.
 Rewritten for_cluster(std::string_view script, const OldCluster& cluster, Place place);
 
 // Applies `rewrite` to a command in either of Compose's forms, and records the change, if any.
@@ -21,11 +21,11 @@ std::string change_command(const YamlNode& command, const YamlPath& path,
                            const std::function<Rewritten(std::string_view)>& rewrite,
                            ComposeChanges& changes);
 
-// A service on a broker's image that runs tools, such as one that creates topics.
+// Translates a service on a broker's image that runs tools, such as one that creates topics.
 void change_tool(const Service& service, const OldCluster& cluster, const ReadFile& read_file,
                  ComposeChanges& changes);
 
-// Sets today's image, unless the service has kraftlab's.
+// Sets Apache Kafka's current image, unless the service has kraftlab's.
 void replace_image(const Service& service, ComposeChanges& changes);
 
 }  // namespace kraftlab

@@ -25,17 +25,18 @@ class TextChanges {
   std::vector<TextChange> changes_;
 };
 
-// Small changes that turn `before` into `after`. Words that both have are in none of them.
+// Returns small changes that turn `before` into `after`. Words that both texts share stay
+// untouched.
 std::vector<TextChange> changes_between(std::string_view before, std::string_view after);
 
 size_t line_begin(std::string_view text, size_t at);
-// Before the line's \n or \r\n.
+// Returns the end of the line that contains `at`, before its \n or \r\n.
 size_t line_end(std::string_view text, size_t at);
 // What the first line ends with: "\r\n" or "\n".
 std::string_view newline_of(std::string_view text);
 // The lines without their ends.
 std::vector<std::string_view> lines_in(std::string_view text);
-// Each line of `words` as a comment line of its own. `start` is the indentation and the "# ".
+// Formats each line of `words` as a comment line. `start` is the indentation and the "# ".
 std::string comment_lines(std::string_view words, std::string_view start, std::string_view newline);
 
 }  // namespace kraftlab

@@ -9,8 +9,8 @@ namespace kraftlab::tool_tables {
 
 struct Successor {
   std::string_view old_tool;
-  std::string_view tool;  // empty: the same
-  std::string_view more;  // arguments that it needs
+  std::string_view tool;  // The new tool's name, or empty if the name stays.
+  std::string_view more;  // Further arguments that the new tool needs.
   std::string_view why;
 };
 
@@ -24,7 +24,7 @@ inline constexpr std::array successors = {
               "kafka-console-consumer replaced kafka-simple-consumer-shell"},
 };
 
-// What an old tool did without an option, and its successor must be told.
+// A default of an old tool, which its successor must get as explicit arguments.
 struct OldDefault {
   std::string_view old_tool;
   std::string_view unless;  // the option that overrides the default
@@ -58,10 +58,10 @@ inline constexpr std::array gone = {
          "a file that names both clusters"},
 };
 
-// The other tools are in main_classes.
+// Kafka tools that are not listed in main_classes, because they have no Java class of their own.
 inline constexpr std::array tools_without_class = {"kafka-run-class", "kafka-server-stop", "cub"};
 
-// A tool's name among their arguments is only a text.
+// Programs that do not run their arguments: a tool's name among them is only text.
 inline constexpr std::array programs_of_text = {"echo",  "printf", "grep", "cat", "ls",    "chmod",
                                                 "cp",    "mv",     "rm",   "ln",  "which", "pgrep",
                                                 "pkill", "REM",    "rem",  "::",  "ECHO"};

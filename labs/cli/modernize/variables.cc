@@ -7,7 +7,7 @@
 namespace kraftlab {
 namespace {
 
-// The length of the ${...} at the front; 0: there is none.
+// Returns the length of the ${...} that begins the text, or 0 if there is none.
 size_t braces_at(std::string_view text) {
   if (!text.starts_with("${")) {
     return 0;

@@ -1,4 +1,4 @@
-// Lists with variables in them, as modernize reads them. Pure.
+// Splits lists that may contain ${VARIABLE}. Pure.
 #pragma once
 
 #include <string>

@@ -14,10 +14,12 @@ namespace kraftlab {
 namespace {
 
 constexpr int edits_per_change_max = 64;
-constexpr size_t path_size_max = 4;  // services, a service, a field, an entry
+// The longest path is "services", a service, a field and an entry.
+constexpr size_t path_size_max = 4;
 constexpr std::array lists_of_entries = {"environment", "depends_on", "links", "ports", "volumes"};
 
-using Values = std::map<YamlPath, std::string>;  // in canonical form
+// Each value of the file in canonical form, by its path.
+using Values = std::map<YamlPath, std::string>;
 
 bool is_variable(const YamlNode& entry, std::string_view field) {
   return field == "environment" && entry.parent->kind == YamlNode::Kind::List;
@@ -49,7 +51,8 @@ void collect(const YamlNode& node, YamlPath& path, Values& values) {
       values[path] = canonical(equals == std::string::npos
                                    ? YamlValue()
                                    : YamlValue(entry->value().text.substr(equals + 1)));
-    } else if (path.size() > 1 || !path[0].starts_with("x-")) {  // templates mean nothing alone
+      // Top-level x- templates are skipped: they matter only where a service uses them.
+    } else if (path.size() > 1 || !path[0].starts_with("x-")) {
       collect(*entry, path, values);
     }
     path.pop_back();
@@ -136,7 +139,7 @@ class Editor {
     for (size_t i = 0; i < path.size() && nodes.size() == i + 1; ++i) {
       for (const YamlNode* entry : nodes[i]->entries()) {
         if (key_in(*entry, i == 0 ? "" : path[i - 1]) == path[i]) {
-          nodes.resize(i + 1);  // the last one wins
+          nodes.resize(i + 1);  // Of duplicate keys, the last one wins.
           nodes.push_back(entry);
         }
       }
@@ -163,7 +166,8 @@ class Editor {
     return has_value(now_) && (change().old_key.empty() || entry_at(old_path(change())) == nullptr);
   }
 
-  // A change that is still to come will put its own path right.
+  // Whether an edit may affect this path. It may if the current change or a later one sets that
+  // path anyway.
   bool may_change(const YamlPath& path, const std::string& value) const {
     return std::ranges::any_of(std::span(changes_).subspan(next_), [&](const YamlChange& each) {
       const bool is_empty_parent = value == "null" && begins_with(each.path, path);
@@ -184,7 +188,8 @@ class Editor {
     return std::nullopt;
   }
 
-  // If the edit is kept, the nodes of the old version are gone.
+  // Tries the edit, and keeps it if it harms no other value. If it is kept, pointers to the old
+  // version's nodes become invalid.
   bool attempt(const Edit& edit, bool sets_value = false) {
     YamlEdits edits(now_.text);
     edit(edits);
@@ -242,7 +247,7 @@ class Editor {
     return (is_last && has_siblings && leave_out(collection, false)) || leave_out(entry, is_last);
   }
 
-  // NAME=value in the list `environment`.
+  // Returns the value to write. In the list `environment`, it has the form NAME=value.
   YamlValue value_for(const YamlNode& collection) const {
     if (field() != "environment" || collection.kind != YamlNode::Kind::List) {
       return change().value;
@@ -293,7 +298,8 @@ class Editor {
            attempt([&](YamlEdits& edits) { edits.add(collection, addition, true); }, true);
   }
 
-  // Gives a copy to this service if it borrows the place, else to one that borrows it from here.
+  // Replaces an alias with a copy, so that `place` is no longer shared. The copy goes to this
+  // service if it has the alias, and otherwise to the service that the last edit harmed.
   bool unshare(const YamlNode& place) {
     const auto service_at = [&](YamlPath path) {
       path.resize(std::min<size_t>(path.size(), 2));
@@ -308,7 +314,8 @@ class Editor {
   size_t next_ = 0;
   std::optional<size_t> commented_;
   Version now_;
-  YamlPath harmed_;  // by the last edit that was tried; empty: not known
+  // The path that the last attempted edit changed by accident, or empty if it is unknown.
+  YamlPath harmed_;
 };
 
 }  // namespace

@@ -17,11 +17,11 @@
 
 namespace kraftlab {
 
-// {"services", "kafka", "environment", "KAFKA_BROKER_ID"}. In a list, the last part is the item's
-// text; in the list `environment`, the variable's name.
+// The path to a value, such as {"services", "kafka", "environment", "KAFKA_BROKER_ID"}. In a list,
+// the last part is the item's text; in the list `environment`, the variable's name.
 using YamlPath = std::vector<std::string>;
 
-// What the path of an item in a list such as `volumes` ends with.
+// Returns the last part of the YamlPath of an item in a list such as `volumes`.
 std::string item_key(const YamlNode& item);
 
 struct YamlChange {
@@ -31,7 +31,7 @@ struct YamlChange {
   YamlPath path;
   YamlValue value;
   std::string why;
-  std::string old_key;  // Set and AddItem: the entry that it replaces
+  std::string old_key;  // For Set and AddItem, the key of the entry that is replaced.
 };
 
 Result<std::string> edit_yaml(std::string text, std::vector<YamlChange> changes);

@@ -38,7 +38,7 @@ bool is_yaml_keyword(std::string_view text) {
   return std::ranges::find(read_otherwise, lower) != read_otherwise.end();
 }
 
-// Whether every YAML parser reads it, without quotes, as this text or as the same number.
+// Whether every YAML parser reads the text without quotes as the same text or the same number.
 bool is_plain(std::string_view text, bool in_flow) {
   if (text.empty() || is_yaml_keyword(text)) {
     return false;
@@ -138,7 +138,8 @@ void YamlEdits::remove(const YamlNode& entry, std::string_view why) {
   }
 }
 
-// With the comma behind it, or else the one before it. Comments around it stay.
+// Removes an entry of a [...] or {...} with the comma behind it, or else the one before it.
+// Comments around it stay.
 void YamlEdits::remove_from_flow(const YamlNode& entry) {
   const auto comma_from = [&](size_t at) {
     for (at = source_.find_first_not_of(" \t\r\n", at);
@@ -198,7 +199,8 @@ void YamlEdits::replace(const YamlNode& node, const YamlValue& value) {
     return;
   }
   const std::string_view old = source_.substr(node.begin, node.end - node.begin);
-  if (old.contains('#') && node.kind != YamlNode::Kind::Null) {  // it may hold a comment
+  // The old value may contain a comment, which must not be lost.
+  if (old.contains('#') && node.kind != YamlNode::Kind::Null) {
     comment(node, fmt::format("was: {}", old));
   }
   changes_.replace(node.begin, node.end, (node.kind == YamlNode::Kind::Null ? " " : "") + text);

@@ -1,7 +1,7 @@
 // Single edits of a YAML text, in the style of the place where they are made. Pure.
 //
-// Each function adds its ranges to `changes`. None knows who else sees the place through an alias;
-// yaml_editor.h does.
+// Each function adds its ranges to `changes`. Only yaml_editor.h knows which other services see the
+// edited node through an alias.
 #pragma once
 
 #include <span>
@@ -29,9 +29,9 @@ class YamlEdits {
 
   std::string result() const { return changes_.apply_to(source_); }
 
-  // A comment above the entry, unless it is there already.
+  // Adds a comment above the entry, unless it is there already.
   void comment(const YamlNode& entry, std::string_view words);
-  // The entry becomes a comment.
+  // Removes the entry by turning it into a comment.
   void remove(const YamlNode& entry, std::string_view why);
   void rename(const YamlNode& entry, const std::string& key);
   // Changes only the words that differ, within the quotes and lines that the text has.
@@ -43,7 +43,8 @@ class YamlEdits {
   void expand(const YamlNode& alias);
 
   struct Addition {
-    std::span<const std::string> keys;  // nested maps; none: an item of the collection itself
+    // The keys of nested maps. Without keys, the value becomes an item of the collection itself.
+    std::span<const std::string> keys;
     YamlValue value;
     bool is_item = false;  // the value is the first item of a list under the keys
     std::string_view why;
