@@ -13,7 +13,8 @@
 namespace kraftlab {
 namespace {
 
-// Removes the last mark; false if there is none. Canvas puts its mark inside ".tar.gz".
+// Removes the last copy mark, such as " (1)", from a file name. Returns false if there is none.
+// Canvas puts its mark inside ".tar.gz".
 bool remove_copy_mark(std::string& file) {
   static const RE2 mark(
       R"((.)(?: ?\(\d+\)|[- ][1-9]\d?|(?: -)? [Cc]opy| \(copy\))((?:\.tar)?\.\w+)?$)", RE2::Latin1);
@@ -66,7 +67,8 @@ const LabFiles* lab_named_by(const std::vector<LabFiles>& catalog, const std::st
   if (lab != catalog.end()) {
     return &*lab;
   }
-  std::string shorter = file;  // one mark at a time, because a lab's own name may end like one
+  // Remove one copy mark at a time, because a lab's own name may end like a mark.
+  std::string shorter = file;
   return remove_copy_mark(shorter) ? lab_named_by(catalog, shorter) : nullptr;
 }
 
@@ -80,8 +82,10 @@ bool is_download(const std::vector<LabFiles>& catalog, const std::vector<EntryNa
                  bool is_alone) {
   std::set<std::string> certain_ids;
   std::set<std::string> owners_of_work;
-  std::set<std::string> whole_submissions;  // each could also be a learner: cs_101_2026_anna.zip
-  std::map<std::pair<std::string, std::string>, std::string> files;  // by the two ids
+  // Uploads that could also be named after a learner, such as cs_101_2026_anna.zip.
+  std::set<std::string> whole_submissions;
+  // The stem of each uploaded file, by the user's id and the file's id.
+  std::map<std::pair<std::string, std::string>, std::string> files;
   bool has_other_work = false;
   bool repeats_file_id = false;
   for (const EntryName& entry : entries) {
@@ -95,9 +99,11 @@ bool is_download(const std::vector<LabFiles>& catalog, const std::vector<EntryNa
       continue;
     }
     const EntryName file{without_copy_marks(upload->file), entry.is_folder};
-    const std::string stem = without_work_extension(file.text);  // the teacher may have unpacked it
+    // The extension is ignored, because the teacher may have unpacked the archive.
+    const std::string stem = without_work_extension(file.text);
     repeats_file_id |= files.try_emplace({upload->id, upload->file_id}, stem).first->second != stem;
-    const bool has_name = upload->learner != upload->id;  // 20261121_201500_work.zip has none
+    // A file such as 20261121_201500_work.zip has no learner's name.
+    const bool has_name = upload->learner != upload->id;
     if (is_or_holds_work(file) && (has_name || is_alone)) {
       owners_of_work.insert(upload->learner);
     }

@@ -20,10 +20,10 @@ namespace kraftlab {
 struct UploadName {
   std::string learner;
   std::string id;
-  std::string file_id;  // only in Canvas
+  std::string file_id;  // Only Canvas gives each file an id.
   std::string file;
   bool is_of_moodle = false;
-  bool is_certain = false;  // nobody gives a file such a name by chance
+  bool is_certain = false;  // True if nobody would give a file such a name by chance.
 };
 
 std::optional<UploadName> parse_upload_name(const std::string& text);
@@ -31,7 +31,8 @@ std::optional<UploadName> parse_upload_name(const std::string& text);
 // "main.py" for "main (1).py" or "main-1.py", as browsers and Canvas name another copy of a file.
 std::string without_copy_marks(const std::string& file);
 
-// The lab that a folder, an archive or an evidence file is named after, also with such marks.
+// Returns the lab that a folder, an archive or an evidence file is named after, or null. A copy
+// mark such as " (1)" is ignored.
 const LabFiles* lab_named_by(const std::vector<LabFiles>& catalog, const std::string& file);
 
 struct EntryName {
@@ -39,11 +40,13 @@ struct EntryName {
   bool is_folder = false;
 };
 
-// Not the teacher's notes, and not what tools leave behind.
+// Whether the entry is a folder, an archive or an evidence file. Hidden entries, and those that
+// tools leave behind, hold no work.
 bool can_hold_work(const EntryName& entry);
 
-// Whether a folder with these entries is a download. Beside other learners' entries, a folder with
-// one owner is a learner herself. So a download with one submitter needs `is_alone`.
+// Whether a folder with these entries is a download from an LMS. Beside other learners' entries, a
+// folder with one owner is that learner's own. So a download with one submitter is recognized only
+// if the folder `is_alone`.
 bool is_download(const std::vector<LabFiles>& catalog, const std::vector<EntryName>& entries,
                  bool is_alone);
 

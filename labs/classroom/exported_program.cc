@@ -92,11 +92,12 @@ class ProgramExporter {
 
   const Places& places_;
   const fs::path work_;
-  std::vector<fs::path> open_;  // the copy, and the folders that are being copied
+  // The destination and the folders that are being copied, for detecting cycles of links.
+  std::vector<fs::path> open_;
   std::vector<std::string>& notes_;
-  const UnpackBudget limit_;  // `verify` would unpack no more
-  int links_ = 0;             // that lead to the current entry
-  int64_t linked_files_ = 0;  // below the outermost of them
+  const UnpackBudget limit_;  // The limits up to which `verify` unpacks an archive.
+  int links_ = 0;             // The number of symbolic links that lead to the current entry.
+  int64_t linked_files_ = 0;  // The number of files copied through the outermost link.
   int64_t linked_bytes_ = 0;
 };
 

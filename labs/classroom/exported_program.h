@@ -10,8 +10,9 @@
 
 namespace kraftlab {
 
-// `copy` is an empty folder. `notes` gets a sentence for each file that is left out, and for each link
-// that leads out of `work`. Throws a filesystem_error if a file cannot be copied.
+// Copies `work` into the empty folder `copy`. `notes` gets a sentence for each file that is left
+// out, and for each link that leads out of `work`. Throws a filesystem_error if a file cannot be
+// copied.
 void export_program(const Places& places, const std::filesystem::path& work,
                     const std::filesystem::path& copy, std::vector<std::string>& notes);
 

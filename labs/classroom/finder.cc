@@ -14,9 +14,11 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr int depth_max = 8;
-constexpr size_t entries_max = 20'000;  // of one learner's folder
+// The search of one learner's folder stops after this many entries.
+constexpr size_t entries_max = 20'000;
 
-// RUN and run.txt count, too: grading them names what is wrong with the name.
+// Whether the folder has a `run` file. RUN and run.txt count too, because grading them explains
+// what is wrong with the name.
 bool has_program(const fs::path& folder) {
   const auto run = kafka::find_user_file(folder / "run");
   std::error_code ignored;  // without a `run`, there is no program
@@ -51,7 +53,7 @@ std::vector<fs::directory_entry> sorted_entries(const fs::path& folder) {
   std::vector<fs::directory_entry> entries;
   std::error_code error;  // an unreadable folder counts as empty
   for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
-    // macOS adds these to an archive, with the names of the real files.
+    // macOS adds metadata entries to an archive, which are named after the real files.
     if (const std::string name = at->path().filename();
         !name.starts_with("._") && name != "__MACOSX") {
       entries.push_back(*at);
@@ -102,7 +104,8 @@ void Finder::look_in_folder(const fs::path& folder, const fs::path& name, int de
       look(entry, name / entry.path().filename(), depth + 1);
     }
   }
-  if (is_program) {  // a link may be a source file that the program now lacks
+  // List the program's links as ignored: a link may be a source file that the program now lacks.
+  if (is_program) {
     ignored.resize(ignored_before);
     add_links(folder, name, ignored);
   }

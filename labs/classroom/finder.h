@@ -11,7 +11,7 @@
 
 namespace kraftlab {
 
-// Not a link to one.
+// Whether the entry is a regular file, and not a link to one.
 bool is_plain_file(const std::filesystem::directory_entry& entry);
 bool is_plain_folder(const std::filesystem::directory_entry& entry);
 
@@ -19,7 +19,8 @@ std::vector<std::filesystem::directory_entry> sorted_entries(const std::filesyst
 
 struct FoundPath {
   std::filesystem::path path;
-  std::string name;  // for the teacher: `path` may be that of a temporary copy
+  // The path as the teacher sees it, because `path` may be that of a temporary copy.
+  std::string name;
 };
 
 // What one learner handed in, found below a folder.
@@ -29,14 +30,15 @@ class Finder {
   Finder(const std::vector<LabFiles>& catalog, const std::string& lab, WorkingCopies* copies)
       : catalog_(catalog), lab_(lab), copies_(copies) {}
 
-  // `name` is its path for the teacher. A folder without any work is ignored as a whole.
+  // Searches the entry for work. `name` is its path as the teacher sees it. A folder without any
+  // work is ignored as a whole.
   void look(const std::filesystem::directory_entry& entry, const std::filesystem::path& name,
             int depth = 0);
 
   size_t count() const { return evidence.size() + programs_; }
 
   std::vector<FoundPath> evidence;
-  std::map<std::string, std::vector<FoundPath>> solutions;  // by lab
+  std::map<std::string, std::vector<FoundPath>> solutions;  // The programs found, by lab id.
   std::vector<std::string> ignored;
   std::vector<std::string> problems;
 

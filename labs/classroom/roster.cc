@@ -54,13 +54,14 @@ Listing listing_of(const fs::directory_entry& entry, int levels) {
   return listing;
 }
 
-// Whether nothing but this entry can be a learner, or it has the name that Canvas gives to a download.
+// Whether this entry is the only one that can be a learner, or has the name that Canvas gives to a
+// download.
 bool stands_alone(const EntryName& entry, const std::vector<EntryName>& all, bool is_folder_alone) {
   return kafka::lower_case(entry.text).starts_with("submissions") ||
          (is_folder_alone && std::ranges::count_if(all, can_hold_work) == 1);
 }
 
-// Whether it is a download, or a folder around one.
+// Whether the listing is a download from a learning management system, or a folder around one.
 bool holds_download(const std::vector<LabFiles>& catalog, const Listing& listing, bool is_alone) {
   const std::vector<EntryName> names = listing.names();
   return is_download(catalog, names, is_alone) ||
@@ -83,7 +84,8 @@ class RosterReader {
   RosterReader(const std::vector<LabFiles>& catalog, WorkingCopies& copies)
       : catalog_(catalog), copies_(copies) {}
 
-  // The folder itself, or the content of an archive without the one folder that may be around it.
+  // Returns `path` if it is a folder. An archive is unpacked, and a single folder around its
+  // content is skipped.
   Result<fs::path> open(const fs::path& path) {
     if (fs::is_directory(path)) {
       return path;
@@ -102,7 +104,8 @@ class RosterReader {
     return is_wrapped ? entries[0].path() : *folder;
   }
 
-  // `owner`: of the labs in this folder that are in no upload; empty for the class's folder.
+  // Adds the folder's entries to the roster. Labs that are in no upload belong to `owner`, which is
+  // empty for the class's folder.
   Result<> read(const fs::path& folder, const std::string& owner, int depth) {
     const auto entries = sorted_entries(folder);
     const std::vector<EntryName> names = listing_of(fs::directory_entry(folder / "."), 1).names();
@@ -129,7 +132,8 @@ class RosterReader {
     return {};
   }
 
-  // Once all downloads are read, because namesakes may be in different ones.
+  // Assigns the uploads to learners. Call it after all downloads are read, because two learners
+  // with the same name may be in different downloads.
   void add_uploads() {
     std::map<std::pair<fs::path, std::string>, std::set<std::string>> ids;
     const auto ids_of_name = [&](const Upload& one) -> std::set<std::string>& {
@@ -139,9 +143,10 @@ class RosterReader {
     for (const Upload& one : uploads_) {
       ids_of_name(one).insert(one.name.id);
     }
-    std::ranges::stable_partition(  // main.py keeps its name, if there is also a main-1.py
-        uploads_,
-        [](const Upload& one) { return without_copy_marks(one.name.file) == one.name.file; });
+    // Files without a copy mark go first, so that main.py keeps its name beside main-1.py.
+    std::ranges::stable_partition(uploads_, [](const Upload& one) {
+      return without_copy_marks(one.name.file) == one.name.file;
+    });
     for (const Upload& one : uploads_) {
       const bool has_namesake = ids_of_name(one).size() > 1;
       add_upload(one, one.name.learner + (has_namesake ? " " + one.name.id : ""));
@@ -193,7 +198,8 @@ class RosterReader {
   WorkingCopies& copies_;
   UnpackBudget budget_ = class_budget;
   std::vector<Upload> uploads_;
-  std::map<fs::path, fs::path> upload_folders_;  // by download and learner
+  // The temporary folder of each learner's files, by download and learner.
+  std::map<fs::path, fs::path> upload_folders_;
 };
 
 }  // namespace

@@ -60,7 +60,7 @@ class ArchiveReader {
                         fs::perm_options::add);
         continue;
       }
-      write_data("/dev/null");  // it counts for the limit
+      write_data("/dev/null");  // The data of a skipped entry counts toward the size limit, too.
       if (type != AE_IFDIR) {
         skipped.push_back(name);
       }
@@ -71,7 +71,8 @@ class ArchiveReader {
     archive_entry* entry = nullptr;
     while (std::ssize(paths) < budget_.files_max &&
            check(LIBARCHIVE(read_next_header)(handle_.get(), &entry)) != ARCHIVE_EOF &&
-           LIBARCHIVE(filter_count)(handle_.get()) == 1) {  // else each step would decompress
+           // Stop in a compressed stream, where each further header would need decompression.
+           LIBARCHIVE(filter_count)(handle_.get()) == 1) {
       const char* text = LIBARCHIVE(entry_pathname)(entry);
       paths.emplace_back(text != nullptr ? text : "");
     }
@@ -135,7 +136,7 @@ WorkingCopies::WorkingCopies() : root_(fs::temp_directory_path() / "kraftlab-cla
 }
 
 WorkingCopies::~WorkingCopies() {
-  std::error_code ignored;  // the verdicts do not depend on it
+  std::error_code ignored;  // A failed cleanup does not affect the verdicts.
   fs::remove_all(root_, ignored);
 }
 

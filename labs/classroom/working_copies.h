@@ -12,8 +12,8 @@ namespace kraftlab {
 
 // What may be unpacked for one learner, or for a class.
 struct UnpackBudget {
-  int files_max = 20'000;       // of each archive
-  int64_t mebibytes_max = 256;  // of all
+  int files_max = 20'000;       // The limit for each archive.
+  int64_t mebibytes_max = 256;  // The limit for all archives together.
   int64_t bytes_used = 0;
 };
 
@@ -25,14 +25,16 @@ class WorkingCopies {
   WorkingCopies();
   WorkingCopies(const WorkingCopies&) = delete;
   WorkingCopies& operator=(const WorkingCopies&) = delete;
-  ~WorkingCopies();  // removes them
+  ~WorkingCopies();  // Removes all copies.
 
-  // A folder that is named after the archive. `skipped` gets links, and paths that lead outside.
+  // Unpacks the archive into a new folder that is named after it. Links, and paths that lead
+  // outside, are left out and added to `skipped`.
   kafka::Result<std::filesystem::path> unpack(const std::filesystem::path& file,
                                               std::vector<std::string>& skipped,
                                               UnpackBudget& budget);
 
-  // A copy whose scripts are executable, in UTF-8 and with LF. `repaired` gets the names of the others.
+  // Returns a copy of the solution whose scripts are executable, in UTF-8 and with LF line ends.
+  // `repaired` gets the names of the files that had to change.
   kafka::Result<std::filesystem::path> repair(const std::filesystem::path& solution,
                                               std::vector<std::string>& repaired);
 
