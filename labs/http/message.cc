@@ -41,7 +41,7 @@ void read_target(std::string_view target, Request& into) {
   const auto segments = url->segments();
   into.path.assign(segments.begin(), segments.end());
   if (!into.path.empty() && into.path.back().empty()) {
-    into.path.pop_back();  // "/runs/" is "/runs"
+    into.path.pop_back();  // A trailing slash is ignored: "/runs/" is "/runs".
   }
   const auto is_forbidden = [](const std::string& name) {
     return name == "." || name == ".." || name.contains('\0');
@@ -51,9 +51,9 @@ void read_target(std::string_view target, Request& into) {
       into.path.size() > path_parts_max) {
     throw Refusal(400, "this is not an address of this server");
   }
-  for (const auto& parameter : url->params()) {  // "a+b" is "a b"
+  for (const auto& parameter : url->params()) {  // params() decodes "a+b" as "a b".
     if (parameter.key.empty() && !parameter.has_value) {
-      continue;  // as in "/t?" and "/t?a=1&"
+      continue;  // Skip an empty parameter, as in "/t?" and "/t?a=1&".
     }
     if (into.all_parameters.size() == parameters_max) {
       throw Refusal(400, fmt::format("an address has at most {} parameters", parameters_max));

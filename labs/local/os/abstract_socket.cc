@@ -16,7 +16,7 @@ int close_for(int fd, int error) {
   return -1;
 }
 
-// A socket on which bind() or connect() has succeeded.
+// Creates a socket and applies `call`, which is bind() or connect(). Returns -1 on failure.
 int abstract_socket(std::string_view name, int type, int (*call)(int, const sockaddr*, socklen_t)) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;

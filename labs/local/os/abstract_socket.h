@@ -11,7 +11,7 @@ namespace kraftlab {
 int listen_abstract(std::string_view name, int type);
 int connect_abstract(std::string_view name, int type);
 
-// Closes a connection of another user than this program's, or root.
+// Accepts a connection, but closes it unless the peer is this program's user or root.
 int accept_own_user(int listener);
 
 }  // namespace kraftlab

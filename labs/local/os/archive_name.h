@@ -9,7 +9,7 @@
 
 namespace kraftlab {
 
-// "anna" for anna.zip or anna.tar.gz; empty if the name is not that of an archive.
+// Returns "anna" for anna.zip or anna.tar.gz; empty if the name is not that of an archive.
 inline std::string archive_stem(const std::filesystem::path& file) {
   const std::string name = file.filename();
   for (const std::string_view end :

@@ -38,13 +38,14 @@ std::string bio_text(BIO* bio) {
   return {bytes, static_cast<size_t>(size)};
 }
 
-// Without its issuer, extensions and signature. Null on failure.
+// Returns a certificate without issuer, extensions and signature, or null on failure.
 OwnedX509 unsigned_certificate(const CertificateRequest& request, EVP_PKEY* key) {
   OwnedX509 made(X509_new());
   uint64_t serial = 0;
   const auto* name = reinterpret_cast<const unsigned char*>(request.common_name.c_str());
   const auto last_day = static_cast<int>(request.lifetime.count());
-  const int first_day = std::min(last_day, 0) - 1;  // another machine's clock may be behind
+  // Validity begins a day early, because another machine's clock may be behind.
+  const int first_day = std::min(last_day, 0) - 1;
   const bool filled =
       made && key && X509_set_version(made.get(), X509_VERSION_3) == 1 &&
       RAND_bytes(reinterpret_cast<unsigned char*>(&serial), sizeof serial) == 1 &&
@@ -65,7 +66,8 @@ bool add_x509_extension(X509* certificate, X509* issuer, int nid, const char* va
   return extension && X509_add_ext(certificate, extension.get(), -1) == 1;
 }
 
-// One by one: in OpenSSL's text form of the list, a comma in a host would begin another name.
+// Adds the names one by one: in OpenSSL's text form of the list, a comma in a host would begin
+// another name.
 bool add_alternative_names(X509* certificate, const std::vector<std::string>& hosts) {
   const OpenSslOwner<GENERAL_NAMES, GENERAL_NAMES_free> names(GENERAL_NAMES_new());
   for (const std::string& host : hosts) {
@@ -123,7 +125,7 @@ Result<KeyAndCertificate> make_certificate_authority(const std::string& common_n
 
 Result<KeyAndCertificate> issue_certificate(const KeyAndCertificate& authority,
                                             const CertificateRequest& request) {
-  char no_password[] = "";  // without one, OpenSSL asks at the terminal
+  char no_password[] = "";  // Without a password argument, OpenSSL would prompt at the terminal.
   const OwnedX509 issuer(
       PEM_read_bio_X509(bio_reading(authority.certificate).get(), nullptr, nullptr, no_password));
   const OwnedKey key(
@@ -142,7 +144,7 @@ Result<> write_key_files(const std::filesystem::path& folder, const std::string&
 }
 
 Result<std::string> random_password() {
-  // 32 of them, so that each is equally likely.
+  // There are 32 symbols, so that a random byte chooses each with equal probability.
   constexpr std::string_view symbols = "abcdefghijkmnpqrstuvwxyz23456789";
   std::string password(24, '\0');
   if (RAND_bytes(reinterpret_cast<unsigned char*>(password.data()),

@@ -23,8 +23,9 @@ struct KeyAndCertificate {
 
 struct CertificateRequest {
   std::string common_name;  // the subject is CN=common_name, so the principal is User:CN=...
-  std::vector<std::string> hosts = {};  // alternative names: DNS names and IP addresses
-  std::chrono::days lifetime{3650};     // below zero, the certificate has expired
+  // The subject's alternative names: DNS names and IP addresses.
+  std::vector<std::string> hosts = {};
+  std::chrono::days lifetime{3650};  // A negative lifetime makes a certificate that has expired.
 };
 
 Result<KeyAndCertificate> make_certificate_authority(const std::string& common_name);
@@ -40,7 +41,8 @@ Result<KeyAndCertificate> issue_certificate(const KeyAndCertificate& authority,
 Result<> write_key_files(const std::filesystem::path& folder, const std::string& name,
                          const KeyAndCertificate& pair);
 
-// 24 letters and digits from OpenSSL's generator. They need no quotes in JAAS or in a shell.
+// Returns 24 letters and digits from OpenSSL's generator. They need no quotes in JAAS or in a
+// shell.
 Result<std::string> random_password();
 
 }  // namespace kraftlab

@@ -11,7 +11,8 @@ namespace kraftlab {
 namespace {
 
 constexpr std::string_view checkout_command = "./lab";
-constexpr std::string_view checkout_folder = "$PWD/";  // in commands that are typed in a checkout
+// Commands in texts use this prefix for the checkout's root.
+constexpr std::string_view checkout_folder = "$PWD/";
 
 bool is_path_character(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("._-/").contains(c);
@@ -23,7 +24,8 @@ std::string_view leading_path(std::string_view text) {
   return path.substr(0, path.find_last_not_of('.') + 1);
 }
 
-// Its first two parts decide: the rest may be a pattern. "broker/controller" is prose.
+// Whether the path names something in the installation. Only its first two parts are checked,
+// because the rest may be a pattern. Prose such as "broker/controller" does not match.
 bool is_installed_path(const Installation& installed, std::string_view path) {
   const size_t slash = path.find('/');
   std::error_code error;

@@ -13,21 +13,23 @@
 namespace kraftlab {
 
 struct Installation {
-  std::string command;         // as the user typed it, such as "kraftlab"
-  std::filesystem::path root;  // has the folders of a checkout
-  std::string root_word;       // the root as a text shows it: one word for the shell
+  std::string command;         // The command as the user typed it, such as "kraftlab".
+  std::filesystem::path root;  // The installed folder that has the layout of a checkout.
+  std::string root_word;       // The root as texts show it, quoted as one word for the shell.
 };
 
-// None under ./lab.
+// Returns the installation that this process runs from, or nothing in a checkout.
 const std::optional<Installation>& installation();
 
 // "./lab" becomes the command. A relative path of a file or folder of the installation becomes
 // absolute.
 std::string adapted_text(const Installation& installed, std::string_view text);
 
-// The same for this process; under ./lab, the text as it is. Only for texts of the project.
+// Adapts the text to this process's installation. In a checkout, the text stays as it is. Use it
+// only for the project's own texts.
 std::string adapted_text(std::string_view text);
-std::string adapted_template(std::string_view format);  // braces in what it adds are doubled
+// Adapts a format string. Braces in the inserted text are doubled.
+std::string adapted_template(std::string_view format);
 
 // As fmt::format, for a message that names ./lab or a file of the project.
 template <class... Args>
@@ -39,6 +41,7 @@ std::string adapted(fmt::format_string<Args...> format, Args&&... arguments) {
 
 // "lab: MESSAGE", or "kraftlab: MESSAGE" in an installation.
 std::string with_program_name(std::string_view message);
-void print_error(std::string_view message);  // that, as a line on stderr
+// Prints with_program_name(message) as a line on stderr.
+void print_error(std::string_view message);
 
 }  // namespace kraftlab

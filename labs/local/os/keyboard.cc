@@ -48,14 +48,14 @@ std::string Keyboard::read_key(int timeout_ms) {
        std::array{std::pair{VINTR, SIGINT}, std::pair{VQUIT, SIGQUIT}, std::pair{VSUSP, SIGTSTP}}) {
     if (first == before_.c_cc[key] && first != _POSIX_VDISABLE) {
       release_terminal();
-      kill(0, signal);  // to the whole job, as the terminal does
+      kill(0, signal);  // Signal the whole process group, as the terminal does.
       take_terminal();
       return "";
     }
   }
   std::string key(1, static_cast<char>(first));
   char following = 0;
-  // The leading ones of its first byte tell the length of a character.
+  // The number of leading 1 bits in the first byte gives a UTF-8 character's length.
   while (std::cmp_less(key.size(), std::countl_one(first)) && poll(&input, 1, 0) > 0 &&
          read(STDIN_FILENO, &following, 1) == 1) {
     key += following;

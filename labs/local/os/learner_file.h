@@ -8,7 +8,7 @@
 
 namespace kraftlab {
 
-// Empty when there is no such file.
+// Returns the file's text, or an empty string if there is no such file.
 inline kafka::Result<std::string> learner_text(const std::filesystem::path& path) {
   const auto file = TRY(kafka::read_user_file(path));
   return file ? file->text : "";

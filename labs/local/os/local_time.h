@@ -5,7 +5,7 @@
 
 namespace kraftlab {
 
-// All zero for a time that the calendar cannot hold.
+// Converts to local time. All fields are zero for a time that the calendar cannot hold.
 inline std::tm local_time(std::time_t seconds) {
   std::tm time{};
   return localtime_r(&seconds, &time) != nullptr ? time : std::tm{};

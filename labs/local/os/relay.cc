@@ -42,12 +42,14 @@ void Relay::run_once(int timeout_ms) {
       polled.push_back({.fd = events != 0 ? connection.sides[side].fd : -1, .events = events});
     }
   }
-  std::vector<std::weak_ptr<Handler>> handlers;  // one of them may forget another, or itself
+  // The pointers are weak, because a handler may remove another handler or itself.
+  std::vector<std::weak_ptr<Handler>> handlers;
   for (const auto& [fd, handler] : handlers_) {
     polled.push_back({.fd = fd, .events = POLLIN});
     handlers.push_back(handler);
   }
-  ::poll(polled.data(), polled.size(), timeout_ms);  // after a signal, nothing is ready
+  // If a signal interrupts poll(), no descriptor is marked as ready.
+  ::poll(polled.data(), polled.size(), timeout_ms);
 
   size_t next = 0;
   for (Connection& connection : connections_) {

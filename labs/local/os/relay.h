@@ -34,7 +34,7 @@ class Relay {
   void add(int accepted, const sockaddr_in& target, IsPaused is_paused = nullptr);
   [[nodiscard]] size_t connection_count() const { return connections_.size(); }
 
-  // Waits for events, at most so long (-1: no limit), and handles them.
+  // Waits for events and handles them. A timeout of -1 waits without a limit.
   void run_once(int timeout_ms);
 
  private:
@@ -59,7 +59,7 @@ class Relay {
     void close() const;
   };
 
-  // False if a socket broke.
+  // Passes the bytes of one side on to the socket `to`. Returns false if a socket broke.
   static bool forward(Side& from, int to);
 
   std::map<int, std::shared_ptr<Handler>> handlers_;

@@ -18,7 +18,8 @@ namespace {
 namespace fs = std::filesystem;
 
 fs::path resolved_path(const fs::path& path) {
-  std::error_code error;  // a loop of links leads nowhere else
+  // A path that cannot be resolved, such as a loop of links, is used as it is.
+  std::error_code error;
   const fs::path resolved = fs::weakly_canonical(fs::absolute(path), error);
   return error ? fs::absolute(path) : resolved;
 }
@@ -57,11 +58,12 @@ void make_backup(const fs::path& old, const fs::path& backup) {
     if (!error) {
       fs::rename(draft, backup, error);
     }
-    std::error_code ignored;  // `error` has the cause
+    // A failed cleanup is ignored, because `error` has the original cause.
+    std::error_code ignored;
     fs::remove_all(draft, ignored);
   }
   if (error) {
-    rmdir(backup.parent_path().c_str());  // unless it has other backups
+    rmdir(backup.parent_path().c_str());  // rmdir() leaves the folder if it holds other backups.
     throw fs::filesystem_error("backup", backup, error);
   }
 }
@@ -78,7 +80,7 @@ Result<> swap_in(const fs::path& fresh, const Replacement& plan) {
     return {};
   }
   const fs::path old = set_aside(plan.target);
-  fs::path kept = old;  // has all of the old files
+  fs::path kept = old;  // The folder that currently has all of the old files.
   try {
     if (!plan.backup.empty()) {
       make_backup(old, plan.backup);
@@ -109,7 +111,7 @@ Result<> swap_in(const fs::path& fresh, const Replacement& plan) {
 Result<> check_no_overlap(const fs::path& target, const std::vector<fs::path>& sources) {
   for (const fs::path& source : sources) {
     bool overlaps = is_within(target, source) || is_within(source, target);
-    std::error_code error;  // it is missing, or a file
+    std::error_code error;  // A source that is missing or is a file has no links to check.
     for (fs::recursive_directory_iterator at(source, error), end; !overlaps && !error && at != end;
          at.increment(error)) {
       overlaps = at->is_symlink() && is_within(at->path(), target);
@@ -131,7 +133,8 @@ Result<> replace_folder(const Replacement& plan,
   Result<> done;
   try {
     fs::create_directories(
-        fs::absolute(fresh).parent_path());  // only then can its ".." be resolved
+        // The parent must exist before a ".." in the path can be resolved.
+        fs::absolute(fresh).parent_path());
     TRY(check_no_overlap(plan.target, plan.sources));
     fs::remove_all(fresh);
     fs::create_directory(fresh);
@@ -142,7 +145,7 @@ Result<> replace_folder(const Replacement& plan,
   } catch (const fs::filesystem_error& error) {
     done = kafka::fail(kafka::ErrorCode::KafkaStorageError, creation_failure(plan, error));
   }
-  std::error_code ignored;  // `done` has the cause
+  std::error_code ignored;  // A failed cleanup is ignored, because `done` has the result.
   fs::remove_all(fresh, ignored);
   return done;
 }
@@ -160,7 +163,7 @@ fs::path unused_backup_path(const fs::path& stem) {
 
 Result<> check_overwritable(const fs::path& file, std::string_view beginning,
                             std::string_view extension) {
-  std::error_code error;  // the write tells
+  std::error_code error;  // If the file cannot be examined, the later write reports the error.
   if (!fs::is_regular_file(file, error) || fs::is_empty(file, error) || file == "/dev/stdout" ||
       resolved_path(file).extension() == extension) {
     return {};

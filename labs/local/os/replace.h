@@ -17,8 +17,9 @@ kafka::Result<> check_no_overlap(const std::filesystem::path& target,
 
 struct Replacement {
   std::filesystem::path target;
-  std::vector<std::filesystem::path> sources = {};  // that `target` must not overlap
-  std::filesystem::path backup = {};  // where the old folder goes; empty: it is deleted
+  std::vector<std::filesystem::path> sources = {};  // The paths that `target` must not overlap.
+  // Where the old folder is moved. If this is empty, the old folder is deleted.
+  std::filesystem::path backup = {};
 };
 
 // `fill` writes a new folder beside the target, which then takes the target's place. If `fill` fails,
@@ -28,7 +29,7 @@ kafka::Result<> replace_folder(
     const Replacement& plan,
     const std::function<kafka::Result<>(const std::filesystem::path&)>& fill);
 
-// STEM-20261231-235959, with a number behind it if that exists.
+// Returns a path such as STEM-20261231-235959, with a number appended if that exists.
 std::filesystem::path unused_backup_path(const std::filesystem::path& stem);
 
 // Fails if the file holds something other than earlier output, which has that beginning or extension.

@@ -15,7 +15,8 @@ bool is_source_folder(const fs::path& project, const fs::path& folder) {
   constexpr auto outputs =
       std::to_array<std::string_view>({"target", "build", "dist", "out", "obj"});
   const std::string name = folder.filename();
-  const bool is_in_src = std::ranges::count(folder, "src") > 0;  // a Java package may be `build`
+  // Below src/, a folder such as `build` may be a Java package.
+  const bool is_in_src = std::ranges::count(folder, "src") > 0;
   std::error_code error;  // what cannot be read is not listed anyway
   return !name.starts_with('.') && name != "node_modules" && name != "__pycache__" &&
          (is_in_src || std::ranges::count(outputs, name) == 0) &&
@@ -26,7 +27,8 @@ bool is_source_folder(const fs::path& project, const fs::path& folder) {
 }  // namespace
 
 std::vector<std::string> source_files_in(const fs::path& project) {
-  constexpr size_t entries_max = 1000;  // ./lab watch lists them ten times a second
+  // The list is limited, because ./lab watch makes it ten times a second.
+  constexpr size_t entries_max = 1000;
   std::vector<std::string> files;
   std::vector<fs::path> folders = {""};
   for (size_t next = 0; next < folders.size() && next + files.size() < entries_max; ++next) {

@@ -7,11 +7,12 @@
 
 namespace kraftlab {
 
-// Relative paths: those directly in the folder first, and then level by level. It enters no hidden
-// folder, and none through a link. In a very large tree, the deepest folders are left out.
+// Returns relative paths: those directly in the folder first, and then level by level. It enters no
+// hidden folder, and none through a link. In a very large tree, the deepest folders are left out.
 std::vector<std::string> source_files_in(const std::filesystem::path& project);
 
-// Those of them whose paths occur in the text, sorted. `src/main.cc` does not also name `main.cc`.
+// Returns the source files whose paths occur in the text, sorted. `src/main.cc` does not also name
+// `main.cc`.
 std::vector<std::string> source_files_named_in(std::string text,
                                                const std::filesystem::path& project);
 

@@ -20,7 +20,8 @@ StderrTee::StderrTee(Filter filter)
   }
   pipe_ = Descriptor(ends[0]);
   dup2(Descriptor(ends[1]).get(), STDERR_FILENO);
-  const HeldEndings held;  // for ever in the new thread: they are the main thread's
+  // The new thread inherits the blocked signals, so only the main thread receives them.
+  const HeldEndings held;
   copier_ = std::jthread([this](const std::stop_token& stop) { copy(stop); });
 }
 
@@ -33,12 +34,14 @@ const std::string& StderrTee::finish() {
   return kept_;
 }
 
-// Not until the end of the pipe: what a child left behind may keep that open.
+// Copies until it is stopped, not until the end of the pipe: a process that a child left behind may
+// keep the pipe open.
 void StderrTee::copy(const std::stop_token& stop) {
   constexpr size_t head_bytes = 256 << 10;
   constexpr size_t tail_bytes = 4 << 20;
   constexpr int look_ms = 50;
-  std::string bytes(size_t{64} << 10, '\0');  // one read empties the pipe
+  // The buffer is as large as a pipe, so one read empties it.
+  std::string bytes(size_t{64} << 10, '\0');
   for (bool is_last = false; !is_last;) {
     is_last = stop.stop_requested();
     pollfd ready{.fd = pipe_.get(), .events = POLLIN, .revents = 0};
@@ -61,7 +64,8 @@ void StderrTee::pass_on(std::string_view bytes) {
   const std::string shown = filter_ ? filter_(bytes) : std::string(bytes);
   for (std::string_view rest = shown; !rest.empty();) {
     const ssize_t written = write(original_.get(), rest.data(), rest.size());
-    rest.remove_prefix(written > 0 ? static_cast<size_t>(written) : rest.size());  // nobody reads
+    // After a failed write, nobody is reading, so the rest is dropped.
+    rest.remove_prefix(written > 0 ? static_cast<size_t>(written) : rest.size());
   }
 }
 

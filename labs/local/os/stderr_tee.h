@@ -13,11 +13,12 @@ namespace kraftlab {
 
 class StderrTee {
  public:
-  // Returns what gets to stderr. The tee's thread calls it, also without bytes after a pause and at
-  // the end.
+  // A filter returns the text that is really written to stderr. The tee's thread calls it, also
+  // without bytes after a pause and at the end.
   using Filter = std::function<std::string(std::string_view bytes)>;
 
-  explicit StderrTee(Filter filter = nullptr);  // keeps nothing if no descriptor is left
+  // The tee keeps nothing if the process has no descriptor left.
+  explicit StderrTee(Filter filter = nullptr);
   StderrTee(const StderrTee&) = delete;
   StderrTee& operator=(const StderrTee&) = delete;
   ~StderrTee() { finish(); }

@@ -20,8 +20,8 @@ rm -rf "$0" 2>/dev/null || { sleep 1; rm -rf "$0"; })";
 
 constexpr std::chrono::seconds removal_max{60};
 
-// On a disk, the fsyncs of a broker's start and the removal take as long as all the rest. A
-// container's /dev/shm has only 64 MB.
+// Prefers /dev/shm if it has room. On a disk, the fsyncs of a broker's start and the removal take
+// as long as all the rest. A container's /dev/shm has only 64 MB.
 std::string usual_temporary_parent() {
   constexpr uintmax_t memory_bytes_min = uintmax_t{1} << 30;
   std::error_code error;

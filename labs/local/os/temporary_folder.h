@@ -20,7 +20,7 @@ class TemporaryFolder {
 
   TemporaryFolder(const TemporaryFolder&) = delete;
   TemporaryFolder& operator=(const TemporaryFolder&) = delete;
-  ~TemporaryFolder();  // waits until it is gone
+  ~TemporaryFolder();  // Returns when the folder has been removed.
 
   const std::filesystem::path& path() const { return path_; }
 

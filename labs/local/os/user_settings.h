@@ -14,7 +14,7 @@
 
 namespace kraftlab {
 
-// For Command::drops.
+// Whether the environment variable may name another server. It is a predicate for Command::drops.
 inline bool points_elsewhere(std::string_view variable) {
   constexpr std::array prefixes = {
       "BOOTSTRAP", "KAFKA",    "KCAT_",     "RDKAFKA_",  "CONFLUENT_",   "SCHEMA_REGISTRY_",
@@ -29,7 +29,8 @@ inline std::map<std::string, std::string> no_user_files() {
   for (const char* file : {"/.config/kcat.conf", "/.config/kafkacat.conf"}) {
     std::error_code unreadable;
     if (std::filesystem::exists(from_environment("HOME") + file, unreadable)) {
-      variables["KCAT_CONFIG"] = "/dev/null";  // only then, because kcat announces the file
+      // Set it only if the user has such a file, because kcat announces the file that it reads.
+      variables["KCAT_CONFIG"] = "/dev/null";
     }
   }
   return variables;

@@ -12,10 +12,11 @@ struct Utf8Character {
   size_t bytes = 0;
 };
 
-// None if the bytes do not begin with a whole, valid character.
+// Decodes the first character. Returns nothing unless the bytes begin with a whole, valid one.
 std::optional<Utf8Character> first_character(std::string_view bytes);
 
-// The whole characters in the first `bytes_max` bytes; none if those bytes are not UTF-8.
+// Returns the whole characters in the first `bytes_max` bytes, or nothing if those bytes are not
+// UTF-8.
 std::optional<std::string_view> utf8_prefix(std::string_view bytes, size_t bytes_max);
 
 }  // namespace kraftlab

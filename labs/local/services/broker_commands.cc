@@ -188,11 +188,12 @@ Result<int> up(const Places& places, const Arguments& arguments) {
   auto layout = TRY(RunningLayout::lock(places));
   TRY(layout.require_no_drill());
   TRY(check_cluster_ports(places, port));
-  layout.end_switch();  // these options replace those of an interrupted switch
+  layout.end_switch();  // The options of this command replace those of an interrupted ./lab switch.
   if (!find_broker(places) && (is_secure || is_broker_secure(places))) {
-    stop_console(places);  // one that outlived its broker has that broker's login, or none
+    // A console that outlived its broker still has that broker's login, or none.
+    stop_console(places);
   }
-  mention_cluster(places);  // on other ports, it runs beside the broker
+  mention_cluster(places);  // A cluster on other ports keeps running beside the broker.
   TRY(start_own_broker(layout, port, is_secure));
   return 0;
 }
@@ -243,7 +244,8 @@ Result<int> logs(const Places& places, const Arguments& arguments) {
   return std::unexpected(show_log(log, follow));
 }
 
-// A program of an earlier release refuses these probes. So ./lab knows whether it has to build one.
+// Does nothing, successfully. A program of an earlier release refuses these probe commands, so
+// ./lab can tell whether it has to build a new one.
 Result<int> answer_probe(const Places&, const Arguments&) {
   return 0;
 }
@@ -261,10 +263,12 @@ Result<> start_own_broker(const RunningLayout& layout, uint16_t port, bool is_se
                   is_secure ? " --secure" : "",
                   port == usual_port ? "" : fmt::format(" --port {}", port)));
     }
-    TRY(await_own_broker(places, *broker));  // its start may have been interrupted
+    // The command that started the broker may have been interrupted before it was ready.
+    TRY(await_own_broker(places, *broker));
     fmt::print("The broker is already up (pid {}).\n", broker->pid());
   } else {
-    stop_registry(broker_folder(places));  // one that outlived its broker has that broker's port
+    // A registry that outlived its broker still uses that broker's port.
+    stop_registry(broker_folder(places));
     TRY(write_broker_properties(places, port, is_secure));
     TRY(format_once(places));
     auto started = TRY(launch_own_broker(places));

@@ -36,14 +36,15 @@ Result<> format_storage(const fs::path& dist, const fs::path& properties,
   }
   const fs::path log = properties.parent_path() / "format.log";
   TRY(write_run_file(log, ""));
-  // One word, because an id may begin with '-'.
+  // The option and its value are one argument, because a cluster id may begin with '-'.
   const Command command{.arguments = {(dist / "bin/kafka-storage.sh").string(), "format",
                                       "--cluster-id=" + cluster_id, "-c", properties.string()},
                         .environment = {},
                         .folder = {},
                         .output = log,
                         .drops = points_elsewhere};
-  const HeldEndings held;  // no node could start from half of the files
+  // Defer Ctrl-C, because no node could start from a half-formatted folder.
+  const HeldEndings held;
   auto process = TRY(Process::start(command));
   if (!process.wait_until(steady_clock::now() + broker_start_max) || process.exit_code() != 0) {
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,

@@ -30,13 +30,13 @@ Result<> format_storage(const std::filesystem::path& dist, const std::filesystem
 Command broker_command(const std::filesystem::path& dist, const std::filesystem::path& properties,
                        const std::filesystem::path& log);
 
-// Starts a broker; what it says goes to `log`. It is ready when await_broker says so: an Error
-// holds its last words.
+// Starts a broker whose output goes to `log`. await_broker() waits until it is ready, or returns an
+// Error with the last lines of that log.
 Result<Process> launch_broker(const std::filesystem::path& dist,
                               const std::filesystem::path& properties,
                               const std::filesystem::path& log);
 Result<> await_broker(Process& broker, const std::filesystem::path& log);
-// An Error if a signal has ended it: a crash, or the kernel's lack of memory.
+// Returns an Error if a signal has ended the broker, as after a crash or when memory ran out.
 Result<> check_broker(Process& broker);
 Result<> stop_broker(Process& broker);
 

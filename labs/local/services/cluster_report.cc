@@ -15,7 +15,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// "Node 1 is down." or "Nodes 1, 2 are down."
+// Returns a sentence such as "Node 1 is down." or "Nodes 1, 2 are down."
 std::string nodes_are(const std::vector<int>& nodes, std::string_view state) {
   const bool is_one = nodes.size() == 1;
   return fmt::format("{} {} {} {}.", is_one ? "Node" : "Nodes", kafka::join_with(", ", nodes),
@@ -88,7 +88,8 @@ std::vector<std::string> cluster_report(const Places& places) {
   if (!has_cluster_processes(folder)) {
     return {};
   }
-  if (is_drill_active(places)) {  // its faults are for the learner to find
+  // A drill's faults are not listed, because the learner has to find them.
+  if (is_drill_active(places)) {
     return {adapted("A drill is running on {}. See ./lab drill status.", cluster_bootstrap(places)),
             adapted("To return to your own brokers: ./lab drill end")};
   }

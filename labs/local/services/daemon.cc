@@ -29,10 +29,11 @@ std::string process_fact(pid_t pid, const std::string& name) {
 
 Result<Process> start_daemon(const Command& command, const fs::path& pid_file) {
   TRY(write_run_file(command.output, ""));
-  const HeldEndings held;  // until a later command can find the process
+  // Defer Ctrl-C until the pid file is written, so that a later command can find the process.
+  const HeldEndings held;
   auto process = TRY(Process::start(command));
   if (const auto kept = write_run_file(pid_file, std::to_string(process.pid()) + "\n"); !kept) {
-    kill(process.pid(), SIGKILL);  // no later command could stop it
+    kill(process.pid(), SIGKILL);  // Without a pid file, no later command could stop the process.
     return std::unexpected(kept.error());
   }
   return process;

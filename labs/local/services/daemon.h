@@ -10,7 +10,7 @@
 
 namespace kraftlab {
 
-// Its log, `command.output`, starts empty.
+// Starts the process, and writes its pid file. Its log, `command.output`, is emptied first.
 Result<Process> start_daemon(const Command& command, const std::filesystem::path& pid_file);
 
 // Pids are reused, so the process must also have `argument` in its command line, and run in the
@@ -22,9 +22,9 @@ std::optional<Process> find_daemon(const std::filesystem::path& pid_file,
 // Sends SIGTERM, in a way that also reaches a paused process.
 void ask_to_stop(const Process& daemon);
 
-// True if it has ended by the deadline. Its pid file is gone then.
+// Waits for the daemon's exit. Returns true, and removes the pid file, if it ends by the deadline.
 bool await_end(Process& daemon, const std::filesystem::path& pid_file, Deadline deadline);
-// Kills it at the deadline, and returns false then.
+// Like await_end(), but kills the daemon at the deadline, and returns false then.
 bool await_end_or_kill(Process& daemon, const std::filesystem::path& pid_file, Deadline deadline);
 
 bool is_paused(pid_t pid);

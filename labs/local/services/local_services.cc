@@ -13,11 +13,12 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// Empty if the node in that folder has no such listener.
+// Returns the address of the node's client listener, or an empty string if it has none.
 std::string client_address(const fs::path& node, bool is_secure) {
   const std::string properties = read_file(node / "server.properties");
   const std::string_view key = is_secure ? "\nlisteners=SASL_SSL://" : "\nlisteners=PLAINTEXT://";
-  const size_t line = properties.rfind(key);  // extra.properties may set it again
+  // The last `listeners` line counts, because extra.properties may set it again.
+  const size_t line = properties.rfind(key);
   if (line == std::string::npos) {
     return "";
   }
@@ -27,7 +28,8 @@ std::string client_address(const fs::path& node, bool is_secure) {
 
 }  // namespace
 
-// Not `state / "broker"`: a command line has the path as it was typed, even with two slashes.
+// The path is joined as text, not with `state / "broker"`. It is compared with a command line,
+// which has the path as it was typed, even with two slashes.
 fs::path broker_folder(const Places& places) {
   return places.state.string() + "/broker";
 }
@@ -157,7 +159,8 @@ void stop_console(const Places& places) {
     ask_to_stop(*console);
     await_end_or_kill(*console, pid_file, std::chrono::steady_clock::now() + patience);
   }
-  fs::remove(console_folder(places) / "url");  // one that was killed leaves it, too
+  // A console that was killed leaves these files behind, too.
+  fs::remove(console_folder(places) / "url");
   fs::remove(console_folder(places) / "token");
 }
 

@@ -7,7 +7,8 @@
 //   drill/     the nodes of ./lab drill, and in shop/ a NAME.pid for each of its services
 //   layout, switched, switching   see running_layout.h
 //
-// Every release keeps them there, and finds the processes that an earlier one started.
+// Every release keeps these files in the same places, and finds the processes that an earlier one
+// started.
 #pragma once
 
 #include <array>
@@ -24,28 +25,33 @@ namespace kraftlab {
 
 std::filesystem::path broker_folder(const Places& places);
 std::optional<Process> find_broker(const Places& places);
-// "127.0.0.1:9092", as of its latest start; empty if it was never started.
+// Returns the broker's address at its latest start, such as "127.0.0.1:9092". It is empty if the
+// broker was never started.
 std::string broker_address(const Places& places);
-// Whether its latest start was with --secure. Then its server.properties begins with this.
+// Whether the broker's latest start was with --secure. Its server.properties then begins with
+// secure_properties_head.
 bool is_broker_secure(const Places& places);
 inline constexpr std::string_view secure_properties_head = "# Written by ./lab up --secure;";
 
-// Of the active drill, or else of the cluster that was started last.
+// Returns the folder of the active drill, or else of the cluster that was started last.
 std::filesystem::path cluster_folder(const Places& places);
 bool is_cluster_running(const Places& places);
 bool is_cluster_secure(const Places& places);
 std::string cluster_bootstrap(const Places& places);
 
-// Of any cluster, by its folder.
+// Returns every folder that can hold a cluster. The next functions take any of them.
 std::array<std::filesystem::path, 3> cluster_folders(const Places& places);
-int cluster_size(const std::filesystem::path& folder);  // 0: the folder has no cluster
+// The size is 0 if the folder has no cluster.
+int cluster_size(const std::filesystem::path& folder);
 std::optional<Process> find_node(const std::filesystem::path& folder, int node);
 std::optional<Process> find_relay(const std::filesystem::path& folder);
-bool has_cluster_processes(const std::filesystem::path& folder);  // the relay, a node or a service
+// Whether the cluster's relay, one of its nodes or a drill's service is running.
+bool has_cluster_processes(const std::filesystem::path& folder);
 Result<std::string> ask_relay(const std::filesystem::path& folder, const std::string& order);
 
 std::filesystem::path drill_folder(const Places& places);
-// A drill was started, and nothing has ended it. After a reboot it is active without any process.
+// Whether a drill was started, and nothing has ended it. After a reboot it is active without any
+// process.
 bool is_drill_active(const Places& places);
 std::optional<Process> find_shop_service(const std::filesystem::path& folder,
                                          const std::string& name);

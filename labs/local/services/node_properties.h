@@ -9,31 +9,32 @@
 
 namespace kraftlab {
 
-// On 127.0.0.1.
+// A listener on 127.0.0.1.
 struct NodeListener {
   std::string_view name;
   uint16_t port = 0;
-  uint16_t advertised_port = 0;  // 0: it is not in advertised.listeners
+  uint16_t advertised_port = 0;  // With 0, the listener is left out of advertised.listeners.
 };
 
-// `listeners` and `advertised.listeners`.
+// Returns the property lines `listeners` and `advertised.listeners`.
 std::string listener_properties(const std::vector<NodeListener>& listeners);
 
 struct NodePlan {
   std::string_view roles;
   int id = 0;
-  std::string listeners;  // lines of properties; the controllers' listener is named CONTROLLER
+  // The property lines for the listeners. The controllers' listener is named CONTROLLER.
+  std::string listeners;
   std::string voters;
   std::filesystem::path data;
 };
 
-// Begins with the line of process.roles.
+// Returns the node's server.properties, which begins with the line of process.roles.
 std::string node_properties(const NodePlan& node);
 
 // Gives topics, also the internal ones, as many replicas as fit that many brokers.
 std::string replication_settings(int brokers);
 
-// For a node that is its own cluster.
+// The next two functions are for a single node that is both broker and controller.
 std::string single_node_listeners(std::string_view protocol, uint16_t port,
                                   uint16_t controller_port);
 std::string single_node_properties(const std::string& listeners, uint16_t controller_port,

@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 
 struct ListeningSocket {
   uid_t user = 0;
-  std::string link;  // where a descriptor of it points: "socket:[INODE]"
+  std::string link;  // The target of the socket's link in /proc/PID/fd: "socket:[INODE]".
 };
 
 std::vector<ListeningSocket> sockets_on(uint16_t port) {
@@ -39,7 +39,7 @@ std::vector<ListeningSocket> sockets_on(uint16_t port) {
   return sockets;
 }
 
-// As many as can be read: a process may end while we look, or belong to another user.
+// Lists the entries that can be read: a process may end while we look, or belong to another user.
 std::vector<fs::path> readable_entries(const fs::path& folder) {
   std::vector<fs::path> entries;
   std::error_code error;
@@ -58,7 +58,8 @@ std::string container_on(uint16_t port) {
       std::chrono::steady_clock::now() + std::chrono::seconds(3));
   for (const std::string& line : split_at('\n', answer ? answer->text : "")) {
     const auto cells = split_at('|', line);
-    if (cells.size() == 3 && cells[0] == "container") {  // the other lines are warnings
+    // Docker's other output lines are warnings.
+    if (cells.size() == 3 && cells[0] == "container") {
       return fmt::format(" by the Docker container {} (to stop it: {})", cells[1],
                          cells[2].empty() ? "docker stop " + cells[1]
                                           : "cd " + cells[2] + " && docker compose down");

@@ -6,7 +6,7 @@
 
 namespace kraftlab {
 
-// " by nginx (pid 12)", or nothing if the owner is unknown.
+// Returns a phrase such as " by nginx (pid 12)", or an empty string if the owner is unknown.
 std::string port_owner(uint16_t port);
 
 }  // namespace kraftlab

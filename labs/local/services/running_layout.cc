@@ -38,7 +38,7 @@ std::vector<RunningNode> running_nodes(const fs::path& folder) {
   return nodes;
 }
 
-// All at once, so that a quorum exists while the brokers hand over their partitions.
+// Stops all nodes at once, so that a quorum exists while the brokers hand over their partitions.
 void stop_nodes(const fs::path& folder) {
   std::vector<RunningNode> nodes = running_nodes(folder);
   for (const RunningNode& node : nodes) {
@@ -61,7 +61,7 @@ void kill_shop(const fs::path& folder) {
   }
 }
 
-// False if nothing ran there.
+// Stops all processes of the cluster in that folder. Returns false if none was running.
 bool stop_cluster_in(const fs::path& folder) {
   stop_registry(folder);
   const bool was_running = has_cluster_processes(folder);
@@ -71,7 +71,8 @@ bool stop_cluster_in(const fs::path& folder) {
   }
   auto relay = find_relay(folder);
   if (relay) {
-    (void)ask_relay(folder, "heal");  // a node that stays cut off stops too, only later
+    // A failed heal is ignored: a node that stays cut off stops too, only later.
+    (void)ask_relay(folder, "heal");
   }
   stop_nodes(folder);
   if (relay) {
@@ -120,7 +121,8 @@ std::optional<LayoutOptions> RunningLayout::interrupted_switch() const {
 }
 
 Result<> RunningLayout::begin_cluster_start(const fs::path& folder, bool is_switched) {
-  fs::remove(places_.state / "switched");  // a cluster that died with its machine leaves it
+  // A cluster that died with its machine leaves this file behind.
+  fs::remove(places_.state / "switched");
   fs::create_directories(folder);
   TRY(replace_file(folder / "unfinished", ""));
   TRY(replace_file(places_.state / "layout", folder.filename().string()));
@@ -189,7 +191,8 @@ std::vector<fs::path> RunningLayout::stop_clusters() {
 }
 
 Result<bool> RunningLayout::stop_own_broker() {
-  stop_registry(broker_folder(places_));  // also one that has outlived its broker
+  // The registry is stopped even if its broker is no longer running.
+  stop_registry(broker_folder(places_));
   auto broker = find_broker(places_);
   if (!broker) {
     return false;

@@ -26,7 +26,7 @@ namespace kraftlab {
 
 struct LayoutOptions {
   uint16_t port = 0;
-  uint16_t registry_port = 0;  // 0: there is no registry
+  uint16_t registry_port = 0;  // The port is 0 if no schema registry runs.
   bool is_secure = false;
 };
 
@@ -37,34 +37,35 @@ class RunningLayout {
 
   [[nodiscard]] const Places& places() const { return places_; }
 
-  // The options are stored while nothing that runs can tell them, so a switch can be repeated.
+  // Stores the options for the time of a switch, when no running process has them. So an
+  // interrupted switch can be repeated.
   kafka::Result<> begin_switch(const LayoutOptions& options);
   void end_switch();
   [[nodiscard]] std::optional<LayoutOptions> interrupted_switch() const;
 
-  // From now on, the commands mean the cluster in that folder.
+  // Makes the cluster in that folder the one that later commands act on.
   kafka::Result<> begin_cluster_start(const std::filesystem::path& folder, bool is_switched);
   void end_cluster_start();
   kafka::Result<> mark_switched();
 
-  // From now on, the commands mean the drill's cluster. `attempt` differs for each start.
+  // Makes the drill's cluster the one that later commands act on. `attempt` differs for each start.
   kafka::Result<> begin_drill(const std::string& attempt);
   // Fails while a drill runs. Ends a drill that has lost its processes, as after a reboot.
   kafka::Result<> require_no_drill();
 
-  // A switch, or a start or stop of all nodes, was interrupted or has failed.
+  // Whether a switch, or a start or stop of all nodes, was interrupted or has failed.
   [[nodiscard]] bool is_unfinished() const;
-  // Whether any of its processes runs.
+  // Whether any process of the current cluster is running.
   [[nodiscard]] bool has_cluster() const;
-  // A cluster of ./lab switch or ./lab drill takes the broker's place. One of ./lab cluster runs
-  // beside it.
+  // Whether the running cluster is one of ./lab switch or ./lab drill, which takes the broker's
+  // place. One of ./lab cluster runs beside it.
   [[nodiscard]] bool has_switched_cluster() const;
 
   // These two return the folders in which they stopped a process. Leftovers are the processes of an
   // unfinished cluster, of one that has lost its relay, and of one that `layout` does not name.
   std::vector<std::filesystem::path> stop_leftovers();
   std::vector<std::filesystem::path> stop_clusters();
-  // False if it was not running.
+  // Stops the broker of ./lab up. Returns false if it was not running.
   kafka::Result<bool> stop_own_broker();
 
  private:

@@ -122,7 +122,8 @@ Result<std::string> kept_password(const fs::path& folder, const std::string& use
   return password;
 }
 
-// No file has both its key and its certificate, so that nobody hands out the key by mistake.
+// Reads or creates the CA. No file has both its key and its certificate, so that nobody hands out
+// the key by mistake.
 Result<KeyAndCertificate> kept_authority(const fs::path& folder) {
   KeyAndCertificate authority{read_file(folder / "ca.key"), read_file(folder / "ca.crt")};
   if (authority.key.empty() || authority.certificate.empty()) {

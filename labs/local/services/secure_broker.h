@@ -27,7 +27,7 @@ kafka::Result<std::string> prepare_security(const std::filesystem::path& folder,
                                             const std::string& address,
                                             std::string_view inter_broker_listener = "SASL_SSL");
 
-// What a learner can paste, once $BOOTSTRAP is set.
+// Returns the first commands to try on a secured broker. They need $BOOTSTRAP.
 std::string secure_first_steps(const Places& places);
 
 }  // namespace kraftlab

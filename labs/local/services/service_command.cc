@@ -34,7 +34,8 @@ std::optional<int> run_service_command(std::span<const ServiceCommand> commands,
     fmt::print("usage: {}\n", command_text(command_table(places), command->name, "usage"));
     return 0;
   }
-  std::setvbuf(stdout, nullptr, _IOLBF, 0);  // the programs that it starts write there, too
+  // Buffer by line, because child processes write to the same stdout.
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);
   try {
     const auto status = command->run(places, {words.begin() + 1, words.end()});
     return status ? *status : report_failure(status.error().message);

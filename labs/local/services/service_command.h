@@ -17,14 +17,17 @@ using kafka::Result;
 using Arguments = std::vector<std::string>;
 
 struct ServiceCommand {
-  std::string_view name;  // with _ in front: a step of ./lab, which no help shows
-  Result<int> (*run)(const Places&, const Arguments&);  // its exit status; an Error is status 1
+  // A name that begins with _ is an internal step of ./lab, which no help shows.
+  std::string_view name;
+  // Returns the command's exit status. An Error becomes status 1.
+  Result<int> (*run)(const Places&, const Arguments&);
 };
 
-std::span<const ServiceCommand> broker_commands();   // broker_commands.cc
-std::span<const ServiceCommand> console_commands();  // cli/console_commands.cc
+std::span<const ServiceCommand> broker_commands();   // Defined in broker_commands.cc.
+std::span<const ServiceCommand> console_commands();  // Defined in cli/console_commands.cc.
 
-// Runs the command that the first word names. Nothing if it is none of these.
+// Runs the command that the first word names. Returns its exit status, or nothing if `commands`
+// lacks it.
 std::optional<int> run_service_command(std::span<const ServiceCommand> commands,
                                        const Arguments& words);
 
@@ -37,7 +40,7 @@ std::unexpected<kafka::Error> refusal(const std::string& what, const std::string
 std::unexpected<kafka::Error> refusal_with_usage(const Places& places, std::string_view command,
                                                  const std::string& what);
 
-// What to write between double quotes, so that a shell reads this text.
+// Escapes the text for use between double quotes in a shell.
 std::string in_double_quotes(std::string_view text);
 
 // `style` is an SGR parameter, such as "1" for bold. Plain text if the output has no color.

@@ -26,7 +26,7 @@ using std::chrono::steady_clock;
 
 constexpr int status_when_down = 3;
 
-// "Sun Dec 27 01:06:45 2026"
+// Returns the file's modification time, such as "Sun Dec 27 01:06:45 2026".
 std::string time_of_writing(const fs::path& file) {
   struct stat about{};
   std::array<char, 32> text{};
@@ -36,7 +36,8 @@ std::string time_of_writing(const fs::path& file) {
   return text.data();
 }
 
-// It asks the running program, because a later build may have replaced the file.
+// Prints the broker's build. It asks the running program, because a later build may have replaced
+// the file.
 void print_build(pid_t broker) {
   const auto said = output_of({.arguments = {fmt::format("/proc/{}/exe", broker), "--build"}},
                               steady_clock::now() + broker_start_max);
@@ -106,9 +107,9 @@ Result<int> show_status(const Places& places, const Arguments& arguments) {
   if (is_broker_secure(places)) {
     list.insert(list.end(), {"--command-config", admin_properties(places)});
   }
-  const ProgramOutput topics =
-      TRY(output_of({.arguments = list, .shares_stderr = true},
-                    steady_clock::now() + std::chrono::minutes(2)));  // the tool gives up after one
+  const ProgramOutput topics = TRY(output_of({.arguments = list, .shares_stderr = true},
+                                             // The tool itself gives up after one minute.
+                                             steady_clock::now() + std::chrono::minutes(2)));
   std::istringstream lines(topics.text);
   for (std::string line; std::getline(lines, line);) {
     fmt::print("  {}\n", line);

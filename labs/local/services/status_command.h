@@ -11,7 +11,9 @@ namespace kraftlab {
 Result<int> show_status(const Places& places, const Arguments& arguments);
 
 std::string_view security_remark(const Places& places);
-void print_registry(const std::filesystem::path& folder);  // if one runs there
-void mention_cluster(const Places& places);                // likewise
+// Prints the address of the schema registry, if one runs in that folder.
+void print_registry(const std::filesystem::path& folder);
+// Prints a remark about the cluster, if one is running.
+void mention_cluster(const Places& places);
 
 }  // namespace kraftlab

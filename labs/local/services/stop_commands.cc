@@ -45,7 +45,7 @@ void print_stopped_broker(const Places& places) {
                 is_broker_secure(places) ? "up --secure" : "up");
 }
 
-// What ./lab down stops besides the broker. Returns the folders of the clusters among that.
+// Stops what ./lab down stops besides the broker. Returns the folders of the stopped clusters.
 std::vector<fs::path> stop_all_but_broker(RunningLayout& layout) {
   stop_console(layout.places());
   layout.end_switch();
@@ -53,8 +53,8 @@ std::vector<fs::path> stop_all_but_broker(RunningLayout& layout) {
                                                                 : layout.stop_clusters();
 }
 
-// Only what the cluster wrote: extra.properties and the files that it names are the user's. Node 1
-// goes last, so that the command still finds the cluster after a failure.
+// Deletes only what the cluster wrote: extra.properties and the files that it names are the user's.
+// Node 1 goes last, so that the command still finds the cluster after a failure.
 void delete_cluster_data(const fs::path& folder) {
   const HeldEndings held;
   for (const char* name : {"live", "cluster.id", "port", "status.properties", "links.log",
@@ -72,12 +72,13 @@ void delete_cluster_data(const fs::path& folder) {
 // --- reset-broker --------------------------------------------------------------------------------
 
 struct ResetPlan {
-  fs::path broker_data;  // empty: it stays
-  fs::path cluster;      // likewise
+  fs::path broker_data;  // The broker's data folder to delete, or empty if it stays.
+  fs::path cluster;      // The cluster's folder to delete, or empty if it stays.
   bool operator==(const ResetPlan&) const = default;
 };
 
-// The data of what ./lab down stops. If nothing runs, that of the broker which ./lab up starts.
+// Chooses the data to delete: that of what ./lab down stops or, if nothing runs, that of the broker
+// of ./lab up.
 Result<ResetPlan> plan_reset(RunningLayout& layout) {
   TRY(layout.require_no_drill());
   const Places& places = layout.places();
@@ -131,7 +132,8 @@ Result<> carry_out_reset(RunningLayout& layout, const ResetPlan& plan) {
   const bool had_broker = TRY(layout.stop_own_broker());
   fmt::print("{}\n", had_broker || had_cluster ? "Stopped." : "The broker is not running.");
   if (!plan.broker_data.empty()) {
-    const HeldEndings held;  // no broker could start from half of the files
+    // Defer Ctrl-C, because no broker could start from a half-deleted folder.
+    const HeldEndings held;
     fs::remove_all(plan.broker_data);
     fs::remove_all(broker_folder(places) / "live");
     fmt::print("{}",
