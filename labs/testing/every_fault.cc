@@ -108,7 +108,8 @@ class FaultSearch {
     return faults;
   }
 
-  // Otherwise a fault would be blamed for what one run does to another.
+  // Checks that the command passes in parallel runs without a fault. Otherwise a fault would be
+  // blamed for what one run does to another.
   Result<> check_parallel_runs() {
     if (jobs() == 1) {
       return {};
@@ -236,11 +237,12 @@ class FaultSearch {
 
   const RunOptions& options_;
   FaultRunner runner_;
-  const std::filesystem::path kept_;  // the beginning of the kept files' names
+  // The common prefix of the paths of the kept outputs and recordings.
+  const std::filesystem::path kept_;
   RunOutput baseline_;
   size_t usually_finished_ = 0;
-  std::set<std::string> clients_;  // of the run without faults
-  std::mutex mutex_;  // for the notes and `accepted_`. Each job has its own entry of `runs`
+  std::set<std::string> clients_;  // The client ids in the run without faults.
+  std::mutex mutex_;  // Guards the notes and `accepted_`. Each job has its own entry of `runs`.
   SearchReport report_;
   AcceptedDifferences accepted_;
   bool has_nothing_to_try_ = false;

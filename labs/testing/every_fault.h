@@ -7,7 +7,8 @@
 
 namespace kraftlab {
 
-// The exit status: 0 if the command passed with every fault, 1 if one broke it, 2 if some were not tried.
+// Returns the exit status: 0 if the command passed with every fault, 1 if one broke it, 2 if some
+// were not tried.
 kafka::Result<int> try_every_fault(const Places& places, const RunOptions& options);
 
 }  // namespace kraftlab

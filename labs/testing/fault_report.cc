@@ -38,7 +38,7 @@ std::string ending_of(const FaultResult& run) {
       run.is_reproduced.value_or(false) ? "and failed again" : "but passed");
 }
 
-// Empty for a run without a finding.
+// Returns the report's text for one run, which is empty if the run has no finding.
 std::string finding_text(const FaultResult& run) {
   if (!run.is_broken() && run.risks.empty()) {
     return "";
@@ -70,7 +70,7 @@ std::string finding_text(const FaultResult& run) {
 
 std::vector<std::string> failure_lines(const std::string& output) {
   std::vector<std::string> last;
-  std::vector<std::string> assertion;  // pytest marks its lines with an E
+  std::vector<std::string> assertion;  // pytest begins the lines of a failed assertion with an E.
   for (const std::string& line : split_at('\n', output)) {
     const bool is_marked = line.starts_with("E   ");
     if (const auto text = kafka::trim(std::string_view(line).substr(is_marked ? 1 : 0));

@@ -14,12 +14,14 @@ struct FaultResult {
   int status = 0;
   bool has_timed_out = false;
   bool has_fired = false;
-  std::optional<bool> is_reproduced = std::nullopt;  // only a broken run is repeated
-  std::vector<std::string> failure = {};             // lines of the output
+  // Whether a repetition failed too. Only a broken run is repeated.
+  std::optional<bool> is_reproduced = std::nullopt;
+  // The lines of the command's output that show the failure.
+  std::vector<std::string> failure = {};
   std::vector<std::string> differences = {};
   std::vector<std::string> risks = {};
   std::string repeat = {};
-  std::string output = {};  // the kept files
+  std::string output = {};  // The paths of the kept output and recording.
   std::string recording = {};
 
   bool is_broken() const { return status != 0 || has_timed_out; }
@@ -27,7 +29,7 @@ struct FaultResult {
 };
 
 struct SearchReport {
-  std::vector<FaultResult> runs;  // the first has no fault
+  std::vector<FaultResult> runs;  // The first run has no fault.
   size_t untried = 0;
   std::set<std::string> notes;
 };

@@ -20,7 +20,7 @@
 namespace kraftlab {
 namespace {
 
-// What follows `run`.
+// Returns the arguments that follow `kraftlab run` for a run with this fault.
 std::vector<std::string> words_of_run(const RunOptions& options, const std::string& fault) {
   const TestClusterPlan& plan = options.cluster;
   std::vector<std::string> words;

@@ -21,13 +21,14 @@ struct CommandRun {
   int status = 0;
   bool has_timed_out = false;
   bool has_fired = false;
-  bool has_excused_commit = false;  // the test's wait for a commit ended without it
+  // True if the test's wait for a commit was allowed to end without that commit.
+  bool has_excused_commit = false;
   int nodes = 1;
   std::set<int> supervised;
-  size_t finished = 0;    // services that exited with status 0 by themselves
-  std::string repeat;     // the command line for that
+  size_t finished = 0;    // The number of services that exited with status 0 by themselves.
+  std::string repeat;     // The command line that repeats this run.
   std::string output;     // all that the command printed
-  std::string recording;  // empty: no client connected
+  std::string recording;  // The recording is empty if no client connected.
 
   bool has_failed() const { return status != 0 || has_timed_out; }
   Result<Model> model() const;
@@ -49,7 +50,8 @@ class FaultRunner {
   std::optional<std::chrono::steady_clock::duration> time_limit_;
 };
 
-// The other side: what the nodes of one run leave in KRAFTLAB_SEARCH.
+// Writes the results of one run's nodes into the folder KRAFTLAB_SEARCH, where FaultRunner reads
+// them.
 Result<> report_to_search(const std::filesystem::path& folder, TestCluster& cluster,
                           const std::string& fault);
 

@@ -16,11 +16,12 @@
 namespace kraftlab {
 namespace {
 
-// Fewer than in the labs, and fixed: users select faults by names that contain this number.
+// How often a write is rejected. This is less often than in the labs, and must not change: users
+// select faults by names that contain this number.
 constexpr int search_rejected_tries = 5;
 
-constexpr int late_error_ms = 6000;      // longer than flush(5)
-constexpr int rebalance_hold_ms = 4000;  // longer than the default interval of heartbeats
+constexpr int late_error_ms = 6000;      // This outlasts a producer's flush(5).
+constexpr int rebalance_hold_ms = 4000;  // This outlasts the default heartbeat interval.
 constexpr int signal_hold_ms = 1000;
 
 // Apache Kafka can return each error below for its request. Clients retry those about leaders, replicas and
@@ -57,7 +58,7 @@ class Planner {
     return scope_.supervised.contains(program_of(fact));
   }
 
-  // Null if the client gets faults.
+  // Returns why the fact's client gets no faults, or null if it gets them.
   const char* why_left_out(const Fact& fact) const {
     if (!scope_.clients.empty() && std::ranges::count(scope_.clients, fact.client_id) == 0) {
       return "you selected other clients";
@@ -127,8 +128,8 @@ class Planner {
                     after_ms > 0 ? fmt::format(" after {} s", after_ms / 1000) : ""));
   }
 
-  // The N of `at record N`. Each node counts for itself, and the partitioner may choose differently
-  // in the next run, but some leader always gets its share of the records.
+  // Returns the N of `at record N`. Each node counts for itself, and the partitioner may choose
+  // differently in the next run, but some leader always gets its share of the records.
   int64_t number_of(const Record* record) const {
     const int64_t number = std::count_if(model_.records.data(), record + 1, [&](const Record& one) {
       return one.topic == record->topic && (one.took_effect() || &one == record);
@@ -143,7 +144,8 @@ class Planner {
     const int64_t number = number_of(middle);
     const std::string request = fmt::format("Produce of {} at record {}", topic, number);
     const bool is_killable = can_kill(model_.records, topic, "writes to");
-    // The other writes of its poll succeed. Only a program that is restarted may give up its retries.
+    // Reject one partition only, so that the other writes of the same poll succeed. Reject
+    // repeatedly only for a supervised program, which is restarted if it gives up.
     add(fmt::format("error INVALID_RECORD Produce of {} at record {}{}{}", topic,
                     number_of(records.front()), kafka::one_partition_words,
                     is_killable ? fmt::format(" times {}", search_rejected_tries) : ""),
@@ -298,7 +300,7 @@ class Planner {
   const Model& model_;
   const SearchScope& scope_;
   const std::vector<Join> joins_ = joins_of(model_);
-  std::map<int, Midpoint> midpoints_;  // by program
+  std::map<int, Midpoint> midpoints_;  // One request of each program, by the program's number.
   std::set<std::string> known_clients_;
   SearchPlan plan_;
 };

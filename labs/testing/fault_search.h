@@ -12,19 +12,20 @@ namespace kraftlab {
 struct SearchScope {
   // The process groups that are restarted. If there are any, the other clients are the test's own.
   std::set<int> supervised;
-  std::vector<std::string> clients;  // empty: any client id
+  // The client ids that get faults. If this is empty, all clients do.
+  std::vector<std::string> clients;
   int nodes = 1;
   int outage_s = 0;
 };
 
 struct FaultToTry {
-  std::string fault;  // broker/evidence/faults.h
-  std::string story;  // one sentence
+  std::string fault;  // The fault in the syntax of broker/evidence/faults.h.
+  std::string story;  // One sentence that tells the user what the fault did.
 };
 
 struct SearchPlan {
   std::vector<FaultToTry> faults;
-  std::set<std::string> notes;  // what is left out, and why
+  std::set<std::string> notes;  // Sentences that say which faults are left out, and why.
 };
 
 SearchPlan plan_search(const Model& model, const SearchScope& scope);

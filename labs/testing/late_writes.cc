@@ -61,7 +61,8 @@ std::string write_after_its_commit(const Model& model) {
   const auto progress_of = [&](const Fact& fact) -> InputProgress& {
     return by_process[model.exchanges.at(fact.frame - 1).process.id];
   };
-  std::multimap<int64_t, const Fetch*> deliveries;  // a Fetch may wait long for its records
+  // Fetches are ordered by the time of their handling, because one may wait long for its records.
+  std::multimap<int64_t, const Fetch*> deliveries;
   for (const Fetch& fetch : model.fetches | std::views::filter(&Fetch::is_delivery)) {
     deliveries.emplace(fetch.handled_us, &fetch);
   }

@@ -7,8 +7,8 @@
 
 namespace kraftlab {
 
-// A sentence about the first write that a process sent after it had committed all of its input, and
-// that shares its key or value with an input. Empty if there is none.
+// Returns a sentence about the first write that a process sent after it had committed all of its
+// input, and that shares its key or value with an input. Empty if there is none.
 //
 // The recording does not say which input caused a write. So while any input is uncommitted, a write
 // may be the result of that one, and nothing is reported.

@@ -1,4 +1,4 @@
-// The words of an order to a test's nodes (test_cluster.h).
+// Helpers that parse a command to a test's nodes (test_cluster.h).
 #pragma once
 
 #include <string>
@@ -6,7 +6,8 @@
 
 namespace kraftlab {
 
-// What follows that many words. A group's name may have spaces.
+// Returns the text after the first `words` words. It is not split, because a group's name may have
+// spaces.
 inline std::string rest_after(const std::string& order, size_t words) {
   size_t at = 0;
   for (; words > 0 && at != std::string::npos; --words) {
@@ -16,7 +17,8 @@ inline std::string rest_after(const std::string& order, size_t words) {
   return at != std::string::npos ? order.substr(at) : "";
 }
 
-// "kill leader orders", "pause coordinator billing".
+// Whether the command names its node by a role, as in "kill leader orders" or "pause coordinator
+// billing".
 inline bool names_node_by_role(const std::vector<std::string>& words) {
   return words.size() >= 3 &&
          (words[1] == "coordinator" || (words[1] == "leader" && words.size() <= 4));

@@ -23,7 +23,7 @@
 namespace kraftlab {
 namespace {
 
-// In the order of Fate.
+// The names of the values of Fate, in the same order.
 constexpr std::array fate_names = {"not_stored", "duplicate", "open",    "aborted",
                                    "truncated",  "stored",    "deleted", "compacted"};
 static_assert(fate_names.size() == std::to_underlying(Fate::Compacted) + 1);
@@ -48,14 +48,15 @@ std::string base64_literal(const std::optional<std::span<const uint8_t>>& bytes)
 struct KnownPartition {
   int32_t epoch = -1;
   int32_t leader = -1;
-  int32_t last_leader = -1;  // also if it has none now
+  int32_t last_leader = -1;  // The latest leader, which is kept while the partition has none.
   int64_t start_offset = 0;
 };
 
-// Each in the highest epoch that a node knows.
+// Returns the state of each partition of the topic, in the highest epoch that any node knows.
 std::map<int32_t, KnownPartition> partitions_in(const kafka::evidence::History& history,
                                                 const std::string& topic) {
-  std::map<int32_t, std::map<int, KnownPartition>> seen;  // by partition and node
+  // Each node's view, by partition and node.
+  std::map<int32_t, std::map<int, KnownPartition>> seen;
   for (const Event& event : history.events) {
     if (const auto* role = std::get_if<kafka::evidence::LeaderState>(&event.state);
         role != nullptr && role->partition.topic == topic) {
@@ -89,7 +90,8 @@ Result<KnownPartition> partition_in(const kafka::evidence::History& history,
   return known->second;
 }
 
-// Only its answer names all topics of a request that was cut.
+// Whether the recording may lack records of this topic, because the request was truncated. Only the
+// response names all topics of such a request.
 bool may_lack_records_of(const Model& model, const Exchange& exchange, const std::string& topic) {
   if (!exchange.cut || exchange.header.api_key != std::to_underlying(kafka::ApiKey::Produce)) {
     return false;
@@ -215,7 +217,8 @@ Result<std::optional<OffsetsLog>> offsets_log_of(const kafka::evidence::History&
                                                  const std::string& group, const std::string& topic,
                                                  const std::string& partition) {
   TRY(check_whole(history));
-  TRY(partition_in(history, topic, partition));  // a misspelled topic never gets a commit
+  // Fail for an unknown partition: a test would wait in vain for a misspelled topic's commit.
+  TRY(partition_in(history, topic, partition));
   auto partitions = partitions_in(history, "__consumer_offsets");
   if (partitions.empty()) {
     return std::optional<OffsetsLog>();

@@ -16,14 +16,15 @@ using kafka::Result;
 
 Result<kafka::evidence::History> whole_history(std::string_view file);
 
-// The clients' requests as `./lab evidence --json` has them, with `node`, `cut` and `answered`.
-// `api`: only those of this name; empty: all.
+// The clients' requests as `./lab evidence --json` has them, with `node`, `cut` and `answered`. If
+// `api` is not empty, only requests of that API are listed.
 Result<std::string> requests_json(std::string_view evidence_file, const std::string& api);
 
 // Each record of each Produce request for this topic, and its `fate`. Keys and values are base64.
 Result<std::string> records_json(std::string_view evidence_file, const std::string& topic);
 
-// The same of the records in the leaders' logs. `nodes` has a folder for each node (cluster.h).
+// Like records_json(), but for the records in the leaders' logs. `nodes` has a folder for each node
+// (cluster.h).
 Result<std::string> stored_json(std::string_view evidence_file, const std::string& topic,
                                 const std::filesystem::path& nodes);
 

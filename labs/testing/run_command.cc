@@ -38,15 +38,18 @@ namespace fs = std::filesystem;
 constexpr int nodes_failed_status = 125;
 constexpr int not_executable_status = 126;
 constexpr int not_found_status = 127;
-constexpr int marks_look_ms = 100;  // where inotify is silent
+// Fired faults are also polled at this interval, for file systems where inotify reports nothing.
+constexpr int marks_look_ms = 100;
 
 // --- the command ---------------------------------------------------------------------------------
 
 std::atomic<pid_t> wrapped_command = 0;
 
-// The nodes stay until the command has ended: it may need them to shut down.
+// Passes a signal on to the command. The nodes stay until the command has ended: it may need them
+// to shut down.
 void forward_signal(int signal, siginfo_t* info, void* /*context*/) {
-  const bool has_it_already = signal == SIGINT && info->si_code == SI_KERNEL;  // from the terminal
+  // The terminal sends Ctrl-C to the whole process group.
+  const bool has_it_already = signal == SIGINT && info->si_code == SI_KERNEL;
   if (const pid_t command = wrapped_command; command > 0 && !has_it_already) {
     kill(command, signal);
   }
@@ -74,7 +77,9 @@ Result<Process> start_in_foreground(std::vector<std::string> words) {
   }
   arguments.push_back(nullptr);
   const pid_t parent = getpid();
-  const HeldEndings held;  // the command may be running long before fork returns here
+  // Hold signals until the pid is stored: the command may be running long before fork() returns
+  // here.
+  const HeldEndings held;
   const pid_t child = fork();
   if (child == 0) {
     release_endings_in_child();
@@ -122,7 +127,7 @@ Result<> keep_recording(const Places& places, TestCluster& cluster, fs::path fil
     file = recordings_folder(places) /
            fmt::format("run-{:%Y%m%d-%H%M%S}-{}", local_time(std::time(nullptr)), getpid());
   }
-  std::error_code error;  // the write tells
+  std::error_code error;  // If the folder cannot be created, the write below reports the error.
   fs::create_directories(file.parent_path(), error);
   const std::string recording = TRY(cluster.answer("recording"));
   TRY(write_private_file(file, recording));

@@ -133,7 +133,8 @@ void note_doubled_topics(const RunOutput& baseline, std::set<std::string>& notes
 
 void AcceptedDifferences::add(const std::string& fault, const RunOutput& baseline,
                               RunOutput output) {
-  output.offsets = baseline.offsets;  // a test may end before the last commit
+  // Offsets are not compared, because a test may end before the last commit.
+  output.offsets = baseline.offsets;
   const std::vector<std::string> sentences = output_differences(baseline, output);
   if (sentences.empty()) {
     return;

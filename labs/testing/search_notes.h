@@ -13,7 +13,8 @@
 
 namespace kraftlab {
 
-// The program that got this delivery committed nothing, or ended before auto-commit could run.
+// Adds a note if the program that fetched these records committed nothing, or ended before
+// auto-commit could run.
 void note_missing_commits(const Model& model, const Fetch& delivery, bool is_member,
                           std::set<std::string>& notes);
 
@@ -24,19 +25,20 @@ void note_other_clients(const Model& model, std::set<std::string> known,
 // The ids of the command's clients that write or read records.
 std::set<std::string> writers_and_readers(const Model& model);
 
-// A fault has broken the test. It may have hit a client with which the test itself writes or reads.
-// `clients` are those of the run without faults, because this run may have ended early.
+// After a fault has broken the test, adds a note if it may have hit a client with which the test
+// itself writes or reads. `clients` are those of the run without faults, because this run may have
+// ended early.
 void note_hit_client(const Model& model, const std::set<std::string>& clients,
                      const std::set<int>& supervised, std::set<std::string>& notes);
 
-// A topic in which even the run without faults stores every record several times.
+// Adds a note about a topic in which even the run without faults stores every record several times.
 void note_doubled_topics(const RunOutput& baseline, std::set<std::string>& notes);
 
 // The runs that the test passed although topics had other records than without faults.
 class AcceptedDifferences {
  public:
   void add(const std::string& fault, const RunOutput& baseline, RunOutput output);
-  // One note, with the run that differed most.
+  // Adds one note, with the run that differed most as its example.
   void note(std::set<std::string>& notes) const;
 
  private:

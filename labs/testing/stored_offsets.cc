@@ -52,7 +52,7 @@ kafka::Result<> StoredOffsets::apply(const kafka::BatchView& batch) {
   }
   Offsets& offsets = batch.is_transactional() ? pending_[batch.producer_id()] : committed_;
   return kafka::for_each_record(batch.bytes(), [&](const kafka::RecordView& record) {
-    // The other keys describe groups. A record without a value deletes the offset.
+    // Records with other keys describe groups. A record without a value deletes the offset.
     constexpr std::span<const uint8_t> none;
     if (const auto key = kafka::decode_key<kafka::OffsetCommitKey>(record.key.value_or(none))) {
       const auto value =

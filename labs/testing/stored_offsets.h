@@ -15,10 +15,11 @@ namespace kraftlab {
 
 class StoredOffsets {
  public:
-  // The log must not have been truncated since the last call, which holds within a leader epoch.
+  // Reads the new batches. The log must not have been truncated since the last call, which holds
+  // within a leader epoch.
   kafka::Result<> read_new(const std::filesystem::path& partition);
 
-  // -1 if the group has no offset.
+  // Returns the group's committed offset, or -1 if it has none.
   int64_t find(const std::string& group, const std::string& topic, int32_t partition) const;
 
  private:
@@ -27,9 +28,9 @@ class StoredOffsets {
   kafka::Result<> apply(const kafka::BatchView& batch);
 
   std::set<std::filesystem::path> segments_;
-  size_t position_ = 0;  // in the last segment
+  size_t position_ = 0;  // The read position in the last segment.
   Offsets committed_;
-  std::map<int64_t, Offsets> pending_;  // of open transactions, by producer
+  std::map<int64_t, Offsets> pending_;  // The offsets of open transactions, by producer id.
 };
 
 }  // namespace kraftlab

@@ -13,7 +13,7 @@
 namespace kraftlab {
 namespace {
 
-// The cleaner or retention may replace segments meanwhile.
+// Reads all segments, and repeats that if the cleaner or retention replaced some meanwhile.
 Result<std::string> whole_log_of(const std::filesystem::path& partition) {
   constexpr int tries_max = 20;
   for (int tries = 0; tries < tries_max; ++tries) {
@@ -46,8 +46,10 @@ Result<> visit_stored_records(const std::filesystem::path& partition, int64_t st
                               const std::function<bool(int64_t offset)>& is_committed,
                               const StoredVisitor& visit) {
   const std::string log = TRY(whole_log_of(partition));
-  std::map<int64_t, kafka::BatchView> kept;                    // by offset
-  std::map<int64_t, std::vector<kafka::BatchView>> undecided;  // by producer
+  // The batches that a consumer would read, by base offset.
+  std::map<int64_t, kafka::BatchView> kept;
+  // The batches of open transactions, by producer id.
+  std::map<int64_t, std::vector<kafka::BatchView>> undecided;
   TRY(kafka::for_each_batch(kafka::bytes_of(log), [&](const kafka::BatchView& batch) {
     if (batch.is_control()) {
       const auto ended = undecided.extract(batch.producer_id());

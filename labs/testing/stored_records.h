@@ -14,8 +14,8 @@ using StoredVisitor = std::function<void(const kafka::BatchView&, const kafka::R
 
 std::set<std::filesystem::path> segments_in(const std::filesystem::path& partition);
 
-// From `start_offset` on, without those of open and aborted transactions. A transaction's marker
-// reaches the log only after its commit; until then, `is_committed` decides.
+// Visits the records from `start_offset` on, without those of open and aborted transactions. A
+// transaction's marker reaches the log only after its commit; until then, `is_committed` decides.
 kafka::Result<> visit_stored_records(const std::filesystem::path& partition, int64_t start_offset,
                                      const std::function<bool(int64_t offset)>& is_committed,
                                      const StoredVisitor& visit);

@@ -22,7 +22,8 @@ namespace kraftlab {
 namespace {
 
 constexpr int supervised_starts_max = 10;
-constexpr int unstartable_status = 126;  // of env(1), as is the next one
+// env(1) exits with 126, or with 127, if it cannot start the command.
+constexpr int unstartable_status = 126;
 constexpr std::chrono::milliseconds supervisor_interval(20);
 constexpr std::chrono::seconds grace_period(10);  // from SIGTERM to SIGKILL, as in `docker stop`
 
@@ -39,7 +40,8 @@ void await_service(Process& process) {
   if (const int ending = supervisors_ending; ending != 0 || is_restart_wanted) {
     signal_service(process.pid(), ending != 0 ? ending : SIGTERM);
     deadline += grace_period;
-    while (ending != 0 && !process.wait_until(now() + grace_period)) {  // the caller sets the limit
+    // When the supervisor itself is stopped, whoever stopped it decides how long to wait.
+    while (ending != 0 && !process.wait_until(now() + grace_period)) {
     }
   }
   while (!process.wait_until(now()) || !service_processes(process.pid()).empty()) {
@@ -103,7 +105,8 @@ Result<int> keep_running(const std::string& run, const std::vector<std::string>&
     fmt::print(stderr, "kraftlab: {} ended with status {}, and starts again\n", command[0], status);
     if (const auto expired = ask_nodes_of_run(run, fmt::format("exited {}", process.pid()));
         !expired) {
-      refuse(expired.error().message);  // the next start then waits for the timeouts
+      // If the old sessions were not expired, the next start waits for their timeouts.
+      refuse(expired.error().message);
     }
     TRY(await_end_of_outage(run));
     if (supervisors_ending != 0) {

@@ -32,7 +32,8 @@ namespace {
 
 constexpr int flush_ms_max = 30'000;
 
-// The cluster's ports, folders and recordings depend on these.
+// Whether the test cluster sets this setting itself. Its ports, folders and recordings depend on
+// these settings.
 bool is_set_by_cluster(std::string_view name) {
   constexpr std::array<std::string_view, 17> names = {"kraftlab.faults.path",
                                                       "kraftlab.evidence.path",
@@ -54,7 +55,7 @@ bool is_set_by_cluster(std::string_view name) {
   return std::ranges::find(names, name) != names.end();
 }
 
-// A line of server.properties.
+// Checks a NAME=VALUE setting, and returns it as a line of server.properties.
 Result<std::string> property_line(const std::string& setting) {
   const size_t mark = setting.find('=');
   const std::string name = setting.substr(0, mark);
@@ -80,8 +81,9 @@ Result<std::string> property_line(const std::string& setting) {
   return line + "\n";
 }
 
-// A node writes out its recording before it closes a connection (broker/evidence/recorder.h).
-// False if it keeps the connection open. One that does not listen has nothing to write.
+// Connects and disconnects, because a node writes out its recording before it closes a connection
+// (broker/evidence/recorder.h). Returns false if the node keeps the connection open. A node that
+// does not listen has nothing to write.
 bool flush_recording_at(const std::string& address) {
   sockaddr_in to{};
   to.sin_family = AF_INET;
@@ -100,7 +102,7 @@ bool flush_recording_at(const std::string& address) {
   return ready > 0;
 }
 
-// As Apache Kafka's, it does not begin with a dash.
+// Like Apache Kafka's ids, the result never begins with a dash.
 std::string random_cluster_id() {
   std::random_device device;
   std::uniform_int_distribution<uint64_t> any;
@@ -162,7 +164,8 @@ Result<std::unique_ptr<TestCluster>> TestCluster::start(const std::filesystem::p
   auto cluster = Cluster::start(dist, made->folder_->path(), std::move(nodes));
   if (!cluster) {
     const std::string& why = cluster.error().message;
-    return refusal(why.substr(0, why.rfind("\nits log: ")));  // which goes with the folder
+    // Drop the log's path from the message, because the temporary folder is about to be removed.
+    return refusal(why.substr(0, why.rfind("\nits log: ")));
   }
   made->cluster_ = std::move(*cluster);
   made->topic_maker_ = {
@@ -228,18 +231,20 @@ Result<> TestCluster::act(const std::string& order) {
   TRY(Cluster::check_order(order, cluster_->size()));
   TRY(flush_recordings());
   const Action due = parse_action(order);
-  if (is_one_of<action::KillNode>(due)) {  // the others may elect a leader before obey() returns
+  // Record a kill first, because the other nodes may elect a leader before obey() returns.
+  if (is_one_of<action::KillNode>(due)) {
     TRY(add_deed(folder_->path(), due));
     return cluster_->obey(order);
   }
   TRY(cluster_->obey(order));
-  if (records_whole_) {  // a node that restarts has forgotten it
+  if (records_whole_) {  // A restarted node has forgotten that it must record whole requests.
     TRY(record_whole_requests());
   }
   return add_deed(folder_->path(), due);
 }
 
-// A node is ready only once it reaches a quorum. Without one, the test has more to do first.
+// Waits until the running nodes are ready, but only if they can form a quorum. Otherwise they
+// cannot get ready until the test repairs more.
 Result<> TestCluster::await_restarts() {
   const std::string cuts = TRY(cluster_->cuts());
   const std::vector<int> awake = awake_nodes();
@@ -255,7 +260,7 @@ Result<> TestCluster::await_restarts() {
 
 Result<> TestCluster::flush_recordings() {
   for (const int node : awake_nodes()) {
-    // One that waits for a quorum listens already, but accepts no connection.
+    // Skip a node that waits for a quorum: it listens already, but accepts no connection.
     if (cluster_->is_ready(node) && !flush_recording_at(cluster_->address(node))) {
       return refusal(fmt::format("node {} does not write out its recording", node));
     }
@@ -284,7 +289,7 @@ Result<std::string> TestCluster::recording() {
 
 // --- orders --------------------------------------------------------------------------------------
 
-// Nothing if it is another order.
+// Serves the commands that query the recording. Returns nothing for any other command.
 std::optional<Result<std::string>> TestCluster::answer_from_recording(const std::string& order) {
   const std::vector<std::string> words = split_at(' ', order);
   using Answer = std::function<Result<std::string>(const std::string& file)>;

@@ -53,7 +53,7 @@ namespace kraftlab {
 
 class TestCluster {
  public:
-  // Then every node is ready, and knows the topics.
+  // Returns when every node is ready and knows the topics.
   static Result<std::unique_ptr<TestCluster>> start(const std::filesystem::path& dist,
                                                     const TestClusterPlan& plan);
 
@@ -66,28 +66,30 @@ class TestCluster {
   Result<std::string> answer(const std::string& order);
 
   int size() const { return cluster_->size(); }
-  // The supervisor of each process group, also of those that have exited.
+  // The supervisor's pid for each process group, including groups that have exited.
   const std::map<int, pid_t>& supervised() const { return supervised_; }
   // How many services have exited with status 0 by themselves.
   size_t finished_services() const { return finished_.size(); }
-  // Which of the planned faults the fault search has added. Only those can excuse a commit.
+  // Tells which of the planned faults the fault search has added. Only those can excuse a commit.
   Result<> set_search_fault(const std::string& option);
   bool has_excused_commit() const { return has_excused_commit_; }
   // From now on, the recording also has the records of Produce requests above 64 KB.
   Result<> record_whole_requests();
 
-  // Readable when a fault may have fired that needs more than a node; -1 if none is planned.
+  // Returns a descriptor that becomes readable when follow_marks() may have work, or -1 if no
+  // planned fault needs it.
   int marks_fd();
-  // For those that have fired since the last call: does what follows `then`, or kills the program.
+  // For each fault that has fired since the last call, does what follows its `then`, or kills the
+  // program.
   Result<> follow_marks();
 
  private:
   struct PlannedFault {
-    int node = 0;  // 0: each
+    int node = 0;  // The node that has the fault, or 0 for every node.
     kafka::Fault fault;
-    bool has_failed = false;  // it fired, and what had to follow could not be done
+    bool has_failed = false;  // True if the fault fired, but its follow-up action failed.
     int64_t added_us = 0;
-    std::map<int, int64_t> outages_us = {};  // by node: when its outage began
+    std::map<int, int64_t> outages_us = {};  // When the outage began, by node.
   };
 
   TestCluster() = default;
@@ -95,7 +97,8 @@ class TestCluster {
   static Result<std::vector<PlannedFault>> parse_faults(const std::string& option, int nodes);
   Result<> add_faults(const std::string& option);
   Result<> remove_faults(const std::string& option);
-  Result<> tell_nodes(int node, const std::string& line);  // 0: each
+  // Sends the line to one node, or to every node if `node` is 0.
+  Result<> tell_nodes(int node, const std::string& line);
   Result<> follow(const kafka::Fault& fault, const Fired& fired);
   Result<std::string> with_node_number(const std::string& order);
   Result<> act(const std::string& order);
@@ -110,11 +113,11 @@ class TestCluster {
   Result<> read_new_entries();
   Result<std::string> stored_offset(const std::string& group, const std::string& topic,
                                     const std::string& partition);
-  // Both take the words of an order.
+  // These serve the commands `committed` and `excuse`. `order` is the whole command.
   Result<std::string> committed(const std::string& order);
   Result<std::string> excuse_commit(const std::string& order);
   struct ExcusedCommit {
-    int64_t offset = -1;  // -1: there is none
+    int64_t offset = -1;  // The offset is -1 if no commit is excused.
     bool is_service_idle = false;
   };
   Result<ExcusedCommit> excused_commit(const std::string& group, const std::string& topic,
@@ -132,14 +135,17 @@ class TestCluster {
   std::set<pid_t> finished_;
   bool records_whole_ = false;
   size_t entries_read_ = 0;
-  kafka::evidence::History leaders_;  // only the events that name a leader
-  std::map<std::pair<std::filesystem::path, int32_t>, StoredOffsets> offsets_;  // by log and epoch
+  kafka::evidence::History leaders_;  // A history with only the events that name a leader.
+  // The offsets read so far, by log directory and leader epoch.
+  std::map<std::pair<std::filesystem::path, int32_t>, StoredOffsets> offsets_;
   TopicMaker topic_maker_;
   int64_t began_us_ = 0;
-  std::unique_ptr<TemporaryFolder> folder_;  // before the cluster: the nodes end first
+  // The folder is declared before the cluster, so that the nodes end before it is removed.
+  std::unique_ptr<TemporaryFolder> folder_;
   std::unique_ptr<Cluster> cluster_;
   std::optional<RegistryProcess> registry_;
-  std::unique_ptr<EvidenceWatch> watch_;  // made when it is needed: closing one takes milliseconds
+  // The watch is created on first use, because closing one takes milliseconds.
+  std::unique_ptr<EvidenceWatch> watch_;
 };
 
 }  // namespace kraftlab

@@ -24,7 +24,8 @@ namespace {
 // The processes that sent a Fetch after that time, on a connection that is still open.
 std::vector<kafka::evidence::PeerProcess> still_fetching(
     const Model& model, const std::vector<kafka::evidence::Entry>& entries, int64_t after_us) {
-  std::set<uint64_t> seen;  // a closed connection counts as seen
+  // Closed connections are marked as seen, so that the loop below skips them.
+  std::set<uint64_t> seen;
   for (const kafka::evidence::Entry& entry : entries) {
     if (entry.type == kafka::evidence::Type::Disconnection) {
       seen.insert(entry.connection);

@@ -22,13 +22,13 @@ namespace {
 
 using kafka::FollowUp;
 
-// As a line of a node's log begins, so that the two compare as text.
+// Formats the time as it begins a line of a node's log, so that the two compare as text.
 std::string log_time(int64_t time_us) {
   return fmt::format("[{:%Y-%m-%d %H:%M:%S},{:03}]", local_time(time_us / 1'000'000),
                      time_us / 1000 % 1000);
 }
 
-// Some node has found a stable group between this firing of `rebalance` and the next one.
+// Whether some node has found a stable group between this firing of `rebalance` and the next one.
 bool has_rebalanced(const Cluster& cluster, const std::vector<kafka::evidence::Entry>& entries,
                     int64_t fired_us) {
   const auto next = std::ranges::find_if(entries, [&](const kafka::evidence::Entry& entry) {
@@ -83,7 +83,8 @@ Result<std::vector<TestCluster::PlannedFault>> TestCluster::parse_faults(const s
   }
   const auto parsed = kafka::FaultPlan::parse(text);
   if (!parsed) {
-    const std::string& why = parsed.error().message;  // it begins with the broker's setting
+    // The message begins with the name of the broker's setting, which is cut off below.
+    const std::string& why = parsed.error().message;
     return refusal("the fault " + why.substr(why.find('"')),
                    adapted("notes/manual/your_tests.md has the syntax"));
   }
@@ -122,7 +123,8 @@ Result<> TestCluster::add_faults(const std::string& option) {
     }
     TRY(follow_marks());
     if (marks_fd() < 0) {
-      std::ignore = watch().take_fired();  // earlier ones with this text are not its own
+      // Discard earlier firings, which belong to a former fault with the same text.
+      std::ignore = watch().take_fired();
     }
     watch().forget(planned.fault.text);
     TRY(tell_nodes(planned.node, "add " + planned.fault.text));

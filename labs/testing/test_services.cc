@@ -100,7 +100,7 @@ Result<> TestCluster::expire(int process_group, bool has_exited) {
   return {};
 }
 
-// Nothing if it is another command.
+// Serves the commands about supervisors. Returns nothing for any other command.
 std::optional<Result<std::string>> TestCluster::answer_supervisor(
     const std::vector<std::string>& words) {
   const auto process = [&](size_t index) {

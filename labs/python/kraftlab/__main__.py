@@ -1,4 +1,4 @@
-"""The wheel's command `kraftlab`, and `python -m kraftlab`: both become the installed tree's."""
+"""The wheel's command `kraftlab`, and `python -m kraftlab`: both run the bundled command."""
 
 import os
 import shlex

@@ -34,11 +34,11 @@ class Topic:
     name: str
     partitions: int = 1
     replication_factor: int | None = None
-    """None: the number of nodes, but at most 3."""
+    """None means one replica on each node, but at most 3."""
     settings: Settings = field(default_factory=dict)
 
     def __str__(self) -> str:
-        """As `kraftlab run --topic` takes it."""
+        """Returns the topic in the form that `kraftlab run --topic` takes."""
         replicas = [] if self.replication_factor is None else [str(self.replication_factor)]
         parts = [self.name, str(self.partitions), *replicas, *_assignments(self.settings)]
         if any(":" in part for part in parts):
@@ -75,8 +75,8 @@ class Cluster:
         if isinstance(topics, str) or isinstance(faults, str):
             raise TypeError("topics and faults are lists: put the string in brackets")
         self.faults = tuple(faults)
-        self._services: dict[int, str] = {}  # the command of each supervisor, by its process id
-        self._finished: list[int] = []  # those whose service had exited with status 0 at the latest look
+        self._services: dict[int, str] = {}  # The command of each supervisor, by its process id.
+        self._finished: list[int] = []  # The supervisors whose service had exited with status 0 at the last check.
         self._has_excused_commit = False
         self.program = find_program()
         options = [f"--nodes={nodes}", *(f"--topic={topic}" for topic in topics)]
@@ -173,15 +173,15 @@ class Cluster:
                     supervisor.kill()
 
     def kill(self, node: int = 1) -> None:
-        """SIGKILL. The node's data stays for restart()."""
+        """Kills the node with SIGKILL. Its data stays for restart()."""
         self._ask("kill", node)
 
     def pause(self, node: int = 1) -> None:
-        """SIGSTOP, until heal(). Its connections stay open."""
+        """Pauses the node with SIGSTOP until heal(). Its connections stay open."""
         self._ask("pause", node)
 
     def cut(self, node: int, other: int | None = None) -> None:
-        """Cuts the network between it and one or all other nodes. Clients still reach it."""
+        """Cuts the network between the node and one or all other nodes. Clients still reach it."""
         self._ask("cut", node, other)
 
     def heal(self, node: int | None = None) -> None:
@@ -189,7 +189,7 @@ class Cluster:
         self._ask("heal", node)
 
     def restart(self, node: int = 1) -> None:
-        """Stops it if it runs, and starts it with its data. Waits for it, unless it may lack a quorum."""
+        """Stops the node if it runs, and starts it with its data. Waits until it is ready, if a quorum can exist."""
         self._ask("restart", node)
 
     def requests(self, api: str | None = None) -> list[Request]:
@@ -205,7 +205,10 @@ class Cluster:
         return [Record.from_json(line) for line in self._ask("stored", topic).splitlines()]
 
     def committed(self, group: str, topic: str, partition: int = 0) -> int | None:
-        """If the fault search made the last commit fail and the service is idle, that commit counts."""
+        """Returns the group's committed offset, or None if it has none.
+
+        If the fault search made the last commit fail and the service is idle, that commit counts.
+        """
         return self._offset("committed", group, topic, partition)
 
     def wait_for_records(self, topic: str, count: int, timeout: float = 30) -> list[Record]:
@@ -235,12 +238,12 @@ class Cluster:
         )
 
     def add_fault(self, fault: str) -> None:
-        """It counts requests from now on."""
+        """Plans one more fault, which counts requests from now on."""
         self._ask("add-fault", fault.replace("\n", ";"))
         self.faults += (fault,)
 
     def remove_fault(self, fault: str) -> None:
-        """By the text with which it was planned. What it has done stays."""
+        """Removes the fault that was planned with this text. Its effects so far remain."""
         self._ask("remove-fault", fault.replace("\n", ";"))
         self.faults = tuple(one for one in self.faults if one != fault)
 
@@ -302,14 +305,14 @@ class Cluster:
         return output
 
     def _end(self) -> str:
-        """Returns what the program has said."""
+        """Ends `kraftlab run`, and returns its error output."""
         _running.remove(self)
         said = self._process.communicate(b"\n")[1].decode(errors="replace").strip()
         return said.removeprefix("lab: ").removeprefix("kraftlab: ")
 
 
 def running_clusters() -> list[Cluster]:
-    """Those of this process, the oldest first."""
+    """Returns the running clusters of this process, the oldest first."""
     return list(_running)
 
 

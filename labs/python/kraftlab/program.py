@@ -22,7 +22,7 @@ class Program:
 
 
 def find_program() -> Program:
-    """That of the wheel, else that of a checkout, else the one on the PATH."""
+    """Returns the wheel's kraftlab, or else a checkout's, or else the one on the PATH."""
     on_path = shutil.which("kraftlab")
     packed = PACKAGE / "_tree/bin/kraftlab"
     if packed.exists():
@@ -37,7 +37,7 @@ def find_program() -> Program:
 
 
 def _program_of_checkout(root: Path) -> Program:
-    """Not ./lab itself, which might begin a build of minutes inside a test."""
+    """Returns a checkout's built program. ./lab itself might begin a build of minutes inside a test."""
     build = Path(os.environ.get("KRAFTLAB_BUILD") or root / "build")
     lab = shlex.quote(str(root / "lab"))
     if not (build / "kraftlab").exists():

@@ -48,7 +48,8 @@ def pytest_cmdline_main(config: pytest.Config) -> None:
         option.numprocesses, option.dist, option.tx = 0, "no", []
     elif option.fault_runs or option.fault_client or option.fault_only or option.fault_outage or option.fault_jobs:
         raise pytest.UsageError("the options that begin with --fault- need --every-fault")
-    if option.fault_test:  # the search writes that report, and reads the assertion from plain text
+    # The search itself writes the XML report, and reads the failed assertion from uncolored text.
+    if option.fault_test:
         option.xmlpath, option.color = None, "no"
     elif option.every_fault and "KRAFTLAB_SEARCH" not in os.environ:
         config.pluginmanager.register(FaultSearch(config))
@@ -87,7 +88,7 @@ def kafka_broker(request: pytest.FixtureRequest, start_kafka: StartKafka) -> Clu
 
 @pytest.fixture
 def kafka_cluster(request: pytest.FixtureRequest, start_kafka: StartKafka) -> Cluster:
-    """The same with three nodes."""
+    """A new cluster of three nodes for this test. @pytest.mark.kraftlab(...) configures it."""
     return start_kafka(**_marked_options(request, nodes=3))
 
 
@@ -108,7 +109,7 @@ def _warn_of_unfired_faults(cluster: Cluster) -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """Also covers the clusters that a project's own fixtures start, whatever their scope."""
+    """After a failure, saves the recording of each running cluster, also of those from a project's own fixtures."""
     report = yield
     if report.failed and (clusters := running_clusters()):
         text = "\n".join(_save_recording(item, cluster) for cluster in clusters)
@@ -120,7 +121,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestR
 
 
 def _save_recording(item: pytest.Item, cluster: Cluster) -> str:
-    """Among pytest's temporary folders, of which it keeps those of the last three runs."""
+    """Saves the recording in pytest's temporary folders, which it keeps for the last three runs."""
     folders: pytest.TempPathFactory | None = getattr(item.config, "_tmp_path_factory", None)
     if folders is None:
         return "No recording was saved: pytest's plugin tmpdir is turned off."

@@ -62,7 +62,7 @@ class FaultSearch:
                 session.exitstatus = _INCOMPLETE
 
     def _is_test(self, word: str) -> bool:
-        """The id of a parameter set may look like a fault. Only a collection shows which of them it is."""
+        """Whether the id names a test. A parameter's id may look like a fault, so only a collection can tell."""
         invocation = self._config.invocation_params
         options = [one for one in invocation.args if one not in self._config.args]
         words = [sys.executable, "-m", "pytest", "--collect-only", f"--fault-test={word}", word, *options]
@@ -73,7 +73,7 @@ class FaultSearch:
         return self._results[word][1] if word in self._results else word
 
     def _faults_of(self, item: pytest.Item) -> list[str]:
-        """Those that the command line names in the ids of this test's results."""
+        """Returns the faults that the command line names in the ids of this test's results."""
 
         def is_meant(test: str) -> bool:
             path, _, name = test.partition("::")
@@ -108,7 +108,7 @@ class FaultSearch:
             _report(item, "", "skipped" if found.get("nothing_to_try") else "failed", found["error"])
             return
         runs = found["runs"]
-        if named := self._faults_of(item):  # --only also selects the faults that contain a name
+        if named := self._faults_of(item):  # --only matches substrings, so keep only the exact names.
             runs = [run for run in runs if run["fault"] in ("", *named)]
             for fault in sorted(set(named) - {run["fault"] for run in runs}):
                 _report(item, fault, "failed", "the search has not tried a fault with this name")

@@ -13,7 +13,7 @@ class Request:
     """A client's request and its response. Both have the fields of Kafka's protocol, in snake case."""
 
     frame: int
-    """Its number in the console."""
+    """The request's number in the console."""
     node: int
     time_us: int
     client_id: str
@@ -21,12 +21,12 @@ class Request:
     version: int
     body: dict[str, Any]
     response: dict[str, Any] | None
-    """None if the node has made none."""
+    """The response, or None if the node has not produced one."""
     answered: bool
     """Whether the response was sent: a fault may have dropped it."""
     fault: str | None
     cut: bool
-    """The request had over 64 KB, and only the beginning of `body` is true."""
+    """Whether the request had over 64 KB. Then only the beginning of `body` is correct."""
 
     @classmethod
     def from_json(cls, line: bytes) -> "Request":
@@ -42,15 +42,15 @@ class Record:
     topic: str
     partition: int
     offset: int
-    """-1 if it was not stored."""
+    """The offset is -1 if the record was not stored."""
     key: bytes | None
     value: bytes | None
     timestamp_ms: int
     producer_id: int
-    """-1 if the producer is not idempotent."""
+    """The id is -1 if the producer is not idempotent."""
     sequence: int
     frame: int
-    """Of its request; 0 if that had over 64 KB."""
+    """The number of the record's request, or 0 if that request had over 64 KB."""
     fate: Fate
     headers: tuple[tuple[str, bytes | None], ...] = ()
 
