@@ -1,7 +1,7 @@
 # Finds the system's libraries and tools. All that are missing are named at once, with the command that installs them.
 
 set(missing_packages)
-macro(require found package)  # the package has its name in packages.txt
+macro(require found package)  # `package` is the name in packages.txt.
   if(NOT ${found})
     list(APPEND missing_packages ${package})
   endif()
@@ -34,7 +34,7 @@ macro(require_module prefix module package)
   require(${prefix}_FOUND "${package}")
 endmacro()
 
-macro(require_package name package)  # a version may follow
+macro(require_package name package)  # A minimum version may follow as a third argument.
   find_package(${name} ${ARGN} QUIET)
   require(${name}_FOUND "${package}")
 endmacro()
@@ -53,7 +53,7 @@ require_library(SNAPPY_LIBRARY snappy libsnappy-dev)
 require_library(BOOST_URL_LIBRARY boost_url libboost-url1.81-dev)
 require_library(UTF8PROC_LIBRARY utf8proc libutf8proc-dev)
 if(NOT KRAFTLAB_PORTABLE)
-  set(CMAKE_FIND_LIBRARY_SUFFIXES .so .a)  # the system's updates of OpenSSL should apply
+  set(CMAKE_FIND_LIBRARY_SUFFIXES .so .a)  # Link OpenSSL dynamically, so that the system's updates apply.
 endif()
 require_package(OpenSSL libssl-dev 3)
 require_package(fmt libfmt-dev)
@@ -62,7 +62,8 @@ set(CMAKE_FIND_LIBRARY_SUFFIXES .so .a)
 require_library(MD4C_LIBRARY md4c libmd4c-dev)
 require_library(MD4C_HTML_LIBRARY md4c-html libmd4c-html0-dev)
 require_module(RE2 re2 libre2-dev)
-require_module(YAML yaml-cpp libyaml-cpp-dev)  # its CMake target's name changed in 0.8
+# yaml-cpp is found by pkg-config, because its CMake target's name changed in 0.8.
+require_module(YAML yaml-cpp libyaml-cpp-dev)
 if(KRAFTLAB_TESTS)
   require_package(GTest libgtest-dev)
   require_header(RDKAFKA_INCLUDE librdkafka/rdkafkacpp.h librdkafka-dev)

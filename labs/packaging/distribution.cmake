@@ -9,7 +9,7 @@ set(KAFKA_TREE ${CMAKE_BINARY_DIR}/kafka)
 set_target_properties(kafka-server kafka-tools kraftlab-console kraftlab-diagnose kraftlab-registry PROPERTIES
                       RUNTIME_OUTPUT_DIRECTORY ${KAFKA_TREE}/libs)
 
-# Scripts that all are bin/kafka-tool.sh. Those that stand for nothing here say so in one sentence.
+# Each of these scripts is a copy of bin/kafka-tool.sh. A tool that kraftlab lacks says so in one sentence.
 set(TOOL_SCRIPTS
     kafka-topics kafka-console-producer kafka-console-consumer kafka-storage kafka-metadata-quorum
     kafka-server-stop kafka-consumer-groups kafka-groups kafka-get-offsets kafka-configs
@@ -18,11 +18,11 @@ set(TOOL_SCRIPTS
     kafka-leader-election kafka-reassign-partitions kafka-features kafka-transactions
     kafka-producer-perf-test kafka-consumer-perf-test kafka-verifiable-producer
     kafka-verifiable-consumer kafka-streams-application-reset kafka-streams-groups kafka-run-class
-    # gone with ZooKeeper
+    # These tools were removed from Apache Kafka together with ZooKeeper.
     zookeeper-server-stop zookeeper-shell zookeeper-security-migration
     kafka-preferred-replica-election kafka-consumer-offset-checker kafka-simple-consumer-shell
     kafka-mirror-maker
-    # not built
+    # kraftlab does not implement these tools.
     connect-mirror-maker connect-plugin-path
     kafka-client-metrics kafka-e2e-latency
     kafka-jmx kafka-metadata-shell kafka-replica-verification

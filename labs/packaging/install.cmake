@@ -37,7 +37,7 @@ install(DIRECTORY broker compose labs notes protocol DESTINATION ${INSTALLED_ROO
         PATTERN __pycache__ EXCLUDE PATTERN "*.crt" EXCLUDE)
 install(FILES ${PACKAGING}/packages.txt ${PACKAGING}/packages_elsewhere.txt DESTINATION ${INSTALLED_ROOT}/labs/packaging)
 install(DIRECTORY tests/labs/mutants DESTINATION ${INSTALLED_ROOT}/tests/labs FILES_MATCHING PATTERN "*.py"
-        PATTERN __pycache__ EXCLUDE)  # for `kraftlab author check`
+        PATTERN __pycache__ EXCLUDE)  # `kraftlab author check` needs the mutants.
 install(PROGRAMS lab DESTINATION ${INSTALLED_ROOT})
 install(FILES README.md LICENSE NOTICE .dockerignore DESTINATION ${INSTALLED_ROOT})
 install(PROGRAMS ${PACKAGING}/kraftlab DESTINATION bin)

@@ -2,7 +2,7 @@
 # parsing. Here the header's inline functions and instantiated templates are compiled into one object file,
 # and the units that use the header leave them out.
 
-# A header and its users must agree on these.
+# A precompiled header and the units that use it must have the same options.
 set(precompiled_options -O0 -pthread)
 # The header stores paths relative to -isysroot, and no times, so that ccache can hand it to another checkout.
 # With make, which works in each target's folder, a header would not find the header that it continues.

@@ -25,8 +25,9 @@ targets_below(${CMAKE_SOURCE_DIR} unoptimized)
 if(NOT CMAKE_CXX_COMPILER_ID STREQUAL Clang OR NOT CMAKE_GENERATOR MATCHES "^(Ninja|Unix Makefiles)$")
   foreach(target ${unoptimized})
     target_compile_options(${target} PRIVATE -Og -DKRAFTLAB_COLD)  # GCC takes longer with -O0
-    target_compile_definitions(${target} PRIVATE XXH_NO_INLINE_HINTS)  # with -Og, GCC refuses xxHash's forced inlining
-    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-expand=30>)  # keeps it near 3 GB
+    target_compile_definitions(${target} PRIVATE XXH_NO_INLINE_HINTS)  # With -Og, GCC refuses xxHash's forced inlining.
+    # More frequent garbage collection keeps GCC's memory near 3 GB.
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-expand=30>)
   endforeach()
   return()
 endif()

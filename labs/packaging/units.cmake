@@ -35,8 +35,9 @@ function(compile_together target)
   set_property(TARGET ${target} PROPERTY SOURCES ${compiled})
 endfunction()
 
-# add_room(LIBRARY [BY_FOLDER] [WITH FOLDER...] [EXCEPT PATH...]): every .cc file in and below the current folder
-# and those of WITH, but main.cc and the paths of EXCEPT. A new handler, rule or tool needs no edit of the build.
+# add_room(LIBRARY [BY_FOLDER] [WITH FOLDER...] [EXCEPT PATH...]): a static library of every .cc file in and below the
+# current folder and those of WITH, but main.cc and the paths of EXCEPT. A new handler, rule or tool needs no edit of
+# the build.
 function(add_room library)
   cmake_parse_arguments(PARSE_ARGV 1 room BY_FOLDER "" "WITH;EXCEPT")
   list(TRANSFORM room_WITH APPEND /*.cc)
