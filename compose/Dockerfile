@@ -62,7 +62,7 @@ RUN set -eu; \
 COPY --from=build --chown=appuser:root /image/ /
 RUN /etc/kafka/docker/install
 
-# A client on this machine; the rest by KAFKA_* variables.
+# The port for clients. Other listeners are configured with KAFKA_* variables.
 EXPOSE 9092
 ENV KAFKA_HOME=/opt/kafka
 USER appuser

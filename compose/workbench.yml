@@ -8,7 +8,7 @@
 # is kept in a volume, which `docker compose -f compose/workbench.yml down -v` deletes.
 x-container: &container
   image: kraftlab-workbench:0.9.0
-  pull_policy: never  # it is in no registry; Compose builds it if it is missing
+  pull_policy: never  # The image is in no registry. Compose builds it if it is missing.
   build:
     context: ..
     dockerfile: compose/workbench/Dockerfile
@@ -36,7 +36,7 @@ services:
   # Passes its terminal to the workbench if that is running, and works alone otherwise.
   lab:
     <<: *container
-    profiles: [terminal]  # so that `up` neither starts it nor builds the image twice
+    profiles: [terminal]  # The profile keeps `up` from starting this service and from building the image twice.
     stdin_open: true
     tty: true
 

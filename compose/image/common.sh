@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2034  # the scripts that read this file use its variables
-# What the image's scripts share: their places, the rows of vendors.txt, mounts, and properties.
+# What the image's scripts share: their paths, the rows of vendors.txt, mounts, and properties.
 set -euf
 docker=$(dirname "$0")
 tree=${KRAFTLAB_TREE:-/opt/kafka}
@@ -15,7 +15,7 @@ refuse() {
   exit 1
 }
 
-# rows KIND [VENDOR|ROLE]: the arguments of each row of that kind, one row a line.
+# rows KIND [VENDOR|ROLE]: prints the arguments of each row of that kind in vendors.txt, one row a line.
 rows() {
   awk -v kind="$1" -v whose="${2-}" '
     /^#/ { next }
@@ -24,7 +24,7 @@ rows() {
   ' "$docker/vendors.txt"
 }
 
-# variables PATTERN [REGEX]: the exported variables whose name matches the pattern, and whose value the regex.
+# variables PATTERN [REGEX]: lists the exported variables whose name matches PATTERN and whose value matches REGEX.
 variables() {
   awk -v pattern="$1" -v regex="${2:-^}" 'BEGIN {
     gsub(/\*/, ".*", pattern)
@@ -52,12 +52,12 @@ mounted_data() {
   done
 }
 
-# is_writable DIRECTORY: it is, or it can be made.
+# is_writable DIRECTORY: whether the directory is writable, or can be created.
 is_writable() {
   if [ -e "$1" ]; then [ -w "$1" ]; else is_writable "$(dirname "$1")"; fi
 }
 
-# log_level ROLE: the option of the start scripts, from the first variable that names a level.
+# log_level ROLE: prints the --log-level option for the start scripts, from the first variable that names a level.
 log_level() {
   for name in $(rows level "$1"); do
     level=$(value_of "$name" | cut -d , -f 1 | tr -d ' "' | tr '[:lower:]' '[:upper:]')
@@ -75,7 +75,7 @@ require_writable() {
     "or give the mounted folder to that user: sudo chown -R $(id -u) FOLDER"
 }
 
-# as_utf8 FILE SCRATCH_FILE: its lines in UTF-8, as variables are, however an editor saved them.
+# as_utf8 FILE SCRATCH_FILE: prints the file in UTF-8 with LF line ends, however an editor saved it.
 as_utf8() {
   case $(od -An -tx1 -N2 "$1" | tr -d ' ') in
     fffe | ??00) iconv -f UTF-16LE -t UTF-8 "$1" ;;
@@ -87,14 +87,14 @@ as_utf8() {
   rm "$2"
 }
 
-# bitnami_file NAME: its path, if it is mounted in either of the folders that Bitnami's image reads.
+# bitnami_file NAME: prints the file's path, if it is mounted in either of the folders that Bitnami's image reads.
 bitnami_file() {
   for folder in "${KAFKA_MOUNTED_CONF_DIR:-/bitnami/kafka/config}" "$tree/config"; do
     if [ -f "$folder/$1" ]; then echo "$folder/$1" && break; fi
   done
 }
 
-# property KEY [FILE]: its last value.
+# property KEY [FILE]: prints the last value of KEY in the properties file.
 property() {
   awk -v key="$1" '
     { sub(/^[ \t]+/, "") }
@@ -106,7 +106,7 @@ property() {
     END { print value }' "${2:-$properties}"
 }
 
-# as_properties PREFIX: the variables PREFIX_*. Those of the image and of the Java machine are no properties.
+# as_properties PREFIX: prints the variables PREFIX_* as properties, except those that configure the image or the JVM.
 as_properties() {
   awk -v prefix="$1_" -v patterns="$({ rows ignore; rows own; rows security; } | xargs)" 'BEGIN {
     gsub(/\*/, ".*", patterns)
@@ -132,7 +132,7 @@ as_properties() {
 # listener NAME KEY: HOST:PORT of that listener in the property KEY.
 listener() { property "$2" | tr -d ' ' | tr , '\n' | sed -n "s|^$1://||Ip"; }
 
-# The broker's, one a line.
+# Prints the broker's data directories, one a line.
 data_directories() {
   directories=$(property log.dirs)
   directories=${directories:-$(property log.dir)}

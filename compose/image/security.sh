@@ -10,13 +10,13 @@ listener_names() {
     sed 's/\\n//g; s/:.*//; /^$/d' | tr '[:lower:]' '[:upper:]' | sort -u
 }
 
-# protocol_of LISTENER
+# protocol_of LISTENER: prints the listener's security protocol.
 protocol_of() {
   mapped=$(property listener.security.protocol.map | tr -d ' ' | tr , '\n' | sed -n "s/\\\\n//g; s/^$1://Ip")
   echo "${mapped:-$1}" | tr '[:lower:]' '[:upper:]' | grep -xE 'SSL|SASL_SSL|SASL_PLAINTEXT' || echo PLAINTEXT
 }
 
-# listeners_with SSL|SASL
+# listeners_with SSL|SASL: prints the names of the listeners whose protocol includes it.
 listeners_with() {
   for each in $(listener_names); do
     case $(protocol_of "$each") in *"$1"*) echo "$each" ;; esac
@@ -31,13 +31,13 @@ inter_broker_listener() {
 
 lower_case() { echo "$1" | tr '[:upper:]' '[:lower:]'; }
 
-# put KEY VALUE: a later line wins.
+# put KEY VALUE: appends a property, which overrides any earlier line.
 put() { printf '%s=%s\n' "$1" "$2" >>"$properties"; }
 
-# put_default KEY VALUE
+# put_default KEY VALUE: appends a property unless it is set already or VALUE is empty.
 put_default() { [ -n "$(property "$1")" ] || [ -z "$2" ] || put "$1" "$2"; }
 
-# listener_property LISTENER KEY
+# listener_property LISTENER KEY: prints the listener's own value of KEY, or else the node's.
 listener_property() {
   own=$(property "listener.name.$(lower_case "$1").$2")
   printf '%s\n' "${own:-$(property "$2")}"
@@ -69,7 +69,7 @@ write_client_config() (
         value=$(listener_property "$1" "ssl.$key")
         [ -z "$value" ] || printf '%s\n' "ssl.$key=$value"
       done
-      # A broker is asked at localhost, which its certificate may lack.
+      # Skip the host name check, because tools reach the broker at localhost, which its certificate may lack.
       if [ "$1" = "$(inter_broker_listener)" ] || grep -qE 'ssl\.endpoint\.identification\.algorithm=(" *")? *$' "$properties"; then
         echo ssl.endpoint.identification.algorithm=
       fi ;;

@@ -7,7 +7,7 @@
 # localhost:9093, localhost:9094. Controllers listen on 9093 inside. Console: http://localhost:8088. Kafdrop: http://localhost:9000
 x-node: &node
   image: kraftlab:0.9.0
-  pull_policy: never  # it is in no registry; `up` builds it if it is missing
+  pull_policy: never  # The image is in no registry. `up` builds it if it is missing.
 
 # Only one service builds each tag, because simultaneous builds of one tag can fail.
 x-builder: &builder
@@ -32,7 +32,7 @@ x-settings: &settings
   KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 2
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
   KAFKA_LOG_DIRS: /var/lib/kafka/data
-  KAFKA_KRAFTLAB_LIVE_PATH: /var/lib/kafka/live  # what the console shows
+  KAFKA_KRAFTLAB_LIVE_PATH: /var/lib/kafka/live  # The console reads this recording of the requests.
 
 services:
   kafka1:
@@ -98,7 +98,7 @@ services:
       timeout: 5s
       retries: 30
 
-  # Its port is published on this machine only, so it needs no token.
+  # The console's port is published on this machine only, so it needs no token.
   console:
     <<: *node
     container_name: console
@@ -148,7 +148,7 @@ services:
   latest:
     <<: *builder
     image: kraftlab:latest
-    profiles: [latest]  # so that `up` does not need that tag
+    profiles: [latest]  # The profile keeps `up` from needing that tag.
     scale: 0
 
 volumes:

@@ -21,10 +21,10 @@ import threading
 COMPOSE = "docker compose -f compose/workbench.yml"
 HOST_COMMAND = f"{COMPOSE} run --rm lab"
 SOCKETS = pathlib.Path.home() / ".sessions"
-# It names the listening container. It is in the checkout, because several checkouts share the volume.
+# This file names the listening container. It is in the checkout, because several checkouts share the volume.
 OWNER = pathlib.Path(os.environ.get("KRAFTLAB_STATE", ".lab")) / "container"
 PORTS = (8081, 8088, *range(9092, 9097))
-RELAY_OFFSET = 53000  # as in workbench.yml; the sums are above Linux's ephemeral ports
+RELAY_OFFSET = 53000  # workbench.yml publishes PORT + RELAY_OFFSET. The sums are above Linux's ephemeral ports.
 REQUEST_BYTES_MAX = 1 << 18
 GREETING = """kraftlab's workbench: the checkout is /kraftlab, and edits on your machine appear here.
   ./lab up          builds (the first time: some minutes), and starts a broker
@@ -51,7 +51,8 @@ def connect() -> socket.socket | None:
 
 def run_remotely(connection: socket.socket, command: list[str]) -> int:
     passed = (signal.SIGINT, signal.SIGTERM, signal.SIGQUIT, signal.SIGWINCH)
-    signal.pthread_sigmask(signal.SIG_BLOCK, passed)  # the command must be the first message
+    # Hold signals until the command is sent, because it must be the first message.
+    signal.pthread_sigmask(signal.SIG_BLOCK, passed)
     for number in passed:
         signal.signal(number, lambda received, _: connection.send(bytes([received])))
     socket.send_fds(connection, [json.dumps([command, dict(os.environ)]).encode()], [0, 1, 2])
@@ -106,7 +107,7 @@ def relay_ports() -> None:
     """The servers listen on 127.0.0.1 and advertise it, which is also their address on the host."""
     for port in PORTS:
         outside = f"TCP4-LISTEN:{port + RELAY_OFFSET},fork,reuseaddr,nodelay,backlog=128"
-        # Its log has a line for each client of a stopped broker.
+        # socat logs to a file, because it writes a line for each client of a stopped broker.
         subprocess.Popen(["socat", "-lf/tmp/relay.log", outside, f"TCP4:127.0.0.1:{port},nodelay"])
 
 
@@ -142,7 +143,7 @@ def main(arguments: list[str]) -> int:
             return run_remotely(connection, ["./lab", *arguments])
         if arguments[0] in ("up", "switch", "cluster", "console", "drill"):
             print(ALONE, file=sys.stderr, flush=True)
-        signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores it
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores SIGPIPE, and ./lab would inherit that.
         os.execv("./lab", ["./lab", *arguments])
     print(GREETING, flush=True)
     if connection:

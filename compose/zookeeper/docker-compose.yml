@@ -9,7 +9,7 @@
 # localhost:9094 (kafka2) and localhost:2181. Console: http://localhost:8088. Kafdrop: http://localhost:9000
 x-node: &node
   image: kraftlab:0.9.0
-  pull_policy: never  # it is in no registry; `up` builds it if it is missing
+  pull_policy: never  # The image is in no registry. `up` builds it if it is missing.
 
 # Only one service builds each tag, because simultaneous builds of one tag can fail.
 x-builder: &builder
@@ -33,7 +33,7 @@ x-broker: &broker
   KAFKA_SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR: 1
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
   KAFKA_LOG_DIRS: /var/lib/kafka/data
-  KAFKA_KRAFTLAB_LIVE_PATH: /var/lib/kafka/live  # what the console shows
+  KAFKA_KRAFTLAB_LIVE_PATH: /var/lib/kafka/live  # The console reads this recording of the requests.
 
 services:
   zookeeper:
@@ -101,7 +101,7 @@ services:
       timeout: 5s
       retries: 30
 
-  # Its port is published on this machine only, so it needs no token.
+  # The console's port is published on this machine only, so it needs no token.
   console:
     <<: *node
     container_name: console
@@ -147,7 +147,7 @@ services:
   latest:
     <<: *builder
     image: kraftlab:latest
-    profiles: [latest]  # so that `up` does not need that tag
+    profiles: [latest]  # The profile keeps `up` from needing that tag.
     scale: 0
 
 volumes:
