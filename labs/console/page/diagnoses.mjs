@@ -11,7 +11,7 @@ import { h } from './view.mjs';
  * @property {string} code
  * @property {'problem' | 'info'} level
  * @property {string} title
- * @property {string} text begins with the title
+ * @property {string} text The full text, which begins with the title.
  * @property {string} note
  * @property {{ api: string, time_us: number }[]} requests
  * @property {string} [topic]
@@ -42,7 +42,8 @@ export class Diagnoses {
     setTimeout(() => this.follow(false), refresh_ms);
   }
 
-  // A failure takes the summary's place: it must not cover a page that is about something else.
+  // Loads the report. An error is shown only in place of the summary, so that it does not cover a
+  // page about something else.
   async load() {
     const shown = () => JSON.stringify([this.report.diagnoses, this.report.past, this.clientCount()]);
     const before = shown();
@@ -75,7 +76,8 @@ export class Diagnoses {
     return all.length + clients > 0 && h('a', props, text);
   }
 
-  // It has a key, so that a form below it keeps its input when a diagnosis appears.
+  // Draws the matching diagnoses. The element has a key, so that a form below it keeps its input
+  // when a diagnosis appears.
   /** @param {(one: Diagnosis) => boolean} isShown */
   list(isShown) {
     const cards = this.report.diagnoses.filter(isShown).map((one) => this.card(one));

@@ -2,15 +2,19 @@
 // label by the names t and plural, so its id is always a string literal.
 import { h } from './view.mjs';
 
-/** @typedef {string | any[]} Phrase a text, or a pattern and its phrases (labs/grader/story/phrase.h) */
+/**
+ * A text, or a pattern followed by the phrases that fill it (labs/grader/story/phrase.h).
+ * @typedef {string | any[]} Phrase
+ */
 
-/** @type {Map<string, string[]>} the forms of each label */
+/** @type {Map<string, string[]>} The translated forms (singular and plurals) of each label. */
 let labels = new Map();
 let language = 'en';
 
 export const shownLanguage = () => language;
 
-// Empty: that of the terminal which started the console.
+// Returns the reader's language. An empty string means that of the terminal which started the
+// console.
 export const preferredLanguage = () =>
   localStorage.getItem('language') ?? navigator.language.replace(/^en\b.*|-.*/, '');
 
@@ -22,7 +26,7 @@ const unescaped = (text) =>
 
 /**
  * @param {string} code
- * @param {string} catalog a .po file in which each string has one line
+ * @param {string} catalog The text of a .po file in which each string has one line.
  */
 export function useCatalog(code, catalog) {
   language = code;
@@ -42,13 +46,14 @@ function filled(pattern, values) {
 }
 
 /**
- * Each {} takes the next value, and {1} the second one.
+ * Translates a label. Each {} takes the next value, and {1} the second one.
  * @type {(id: string, ...values: (string | number)[]) => string}
  */
 export const t = (id, ...values) => filled(labels.get(id)?.[0] ?? id, values);
 
 /**
- * The count is the first value. A catalog has its forms in the order one, few, many.
+ * Translates a label with plural forms. The count is the first value. A catalog has its forms in
+ * the order one, few, many.
  * @type {(one: string, many: string, count: number, ...values: (string | number)[]) => string}
  */
 export function plural(one, many, count, ...values) {
@@ -61,6 +66,6 @@ export function plural(one, many, count, ...values) {
 export const translated = (phrase) =>
   typeof phrase === 'string' ? phrase : t(`${phrase[0]}`, ...phrase.slice(1).map(translated));
 
-// What stands between backticks is code.
+// Turns text between backticks into <code> elements.
 /** @type {(text: string) => unknown[]} */
 export const withCode = (text) => text.split('`').map((part, place) => (place % 2 ? h('code', null, part) : part));

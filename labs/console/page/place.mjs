@@ -1,4 +1,4 @@
-// What app.mjs gives to a place and to its parts.
+// The type of the App object, which app.mjs passes to each page (a "place") and to its parts.
 
 /**
  * @typedef {object} App
@@ -8,7 +8,7 @@
  * @property {() => void} redraw
  * @property {() => Promise<void>} inform
  * @property {(code: string) => void} setLanguage
- * @property {Promise<unknown>} translated the labels are in the reader's language then
+ * @property {Promise<unknown>} translated Resolves when the labels are in the reader's language.
  * @property {(text: string) => unknown} waiting
  * @property {<T>(work: () => Promise<T>, repeated?: object) => Promise<T | undefined>} try
  */

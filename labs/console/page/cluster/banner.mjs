@@ -15,7 +15,9 @@ import { ClusterState } from './cluster_state.mjs';
  */
 
 const every_ms = 4000;
-const had_one_broker = 'had-one-broker'; // in localStorage; all compose files publish the console on one port
+// A key in localStorage. It outlives a change of the compose file, because all use one port for the
+// console.
+const had_one_broker = 'had-one-broker';
 
 /** @type {(condition: string, count: number, all: number) => string} */
 function countOf(condition, count, all) {
@@ -43,7 +45,8 @@ const typed = (key, words, command) =>
 
 export class ClusterBanner {
   isRestoring = false;
-  showsWayBack = false; // its command, if no button can do it
+  // Whether the command that returns to one broker is shown, in place of a working button.
+  showsWayBack = false;
 
   /** @param {App} app */
   constructor(app) {
@@ -51,13 +54,15 @@ export class ClusterBanner {
     this.own = new ClusterState(app, { query: () => [['nodes', '1']], isSilentOnFailure: true });
   }
 
-  // A place that watches the cluster itself knows sooner, and saves the banner its request.
+  // The cluster's state. If the current page watches the cluster itself, its state is newer and
+  // saves the banner a request.
   get state() {
     const { state } = this.app.place ?? {};
     return state instanceof ClusterState && state.isLoaded ? state : this.own;
   }
 
-  // The one broker of ./lab up has no layout to leave, and a drill's faults are the learner's to find.
+  // Whether the banner watches the cluster. The one broker of ./lab up has no layout to leave, and
+  // a drill's faults are the learner's to find.
   get isWatching() {
     const { cluster, labs, drill } = this.app.console;
     return !drill && (cluster || labs === false);
@@ -68,7 +73,8 @@ export class ClusterBanner {
     setTimeout(() => this.followLater(), every_ms);
   }
 
-  // ./lab switch in a terminal replaces the console. While none responds, the places report that.
+  // Checks whether the console has changed, because ./lab switch in a terminal replaces it. While
+  // no console responds, the current page reports that.
   async followLater() {
     const described = document.hidden ? undefined : await get('/api/console').catch(() => undefined);
     const { layout, cluster, bootstrap, drill } = this.app.console;
@@ -96,7 +102,8 @@ export class ClusterBanner {
     await (state === this.own ? state.load() : state.refresh.now());
     this.isRestoring = false;
     app.redraw();
-    if (hadFailed && !app.error) await app.open(); // some places ask only once
+    // Open the page again, because some pages load their data only once.
+    if (hadFailed && !app.error) await app.open();
   }
 
   /** @type {(key: string, title: string, act: () => unknown, more?: object) => unknown} */
@@ -129,7 +136,8 @@ export class ClusterBanner {
 
   view() {
     const { app, state } = this;
-    // The guide of an experiment with a layout plans the deaths of its rounds, and reports all others.
+    // A running experiment with its own layout kills nodes on purpose, and reports unplanned deaths
+    // itself.
     const guide = app.place?.guide;
     if (!this.isWatching || !state.isLoaded || (guide?.isRunning && guide.script.layout)) return undefined;
     const { nodes } = state;

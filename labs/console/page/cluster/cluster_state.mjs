@@ -11,15 +11,16 @@ import { Layout } from './layout.mjs';
  * @property {number} [every_ms]
  * @property {() => string[][]} [query]
  * @property {(cluster: Cluster) => void} [received]
- * @property {boolean} [isSilentOnFailure] load() only keeps the failure, because the place reports its own
+ * @property {boolean} [isSilentOnFailure] If true, load() stores a failure without throwing it,
+ *   because the page reports its own.
  */
 
 export class ClusterState {
   /** @type {Cluster | undefined} */
   cluster;
-  /** @type {{ status?: number } | undefined} why the newest request failed */
+  /** @type {{ status?: number } | undefined} The error of the newest request, if it failed. */
   failure;
-  time = 0; // of `cluster`
+  time = 0; // When `cluster` was received.
   asked = 0;
   taken = 0;
 
@@ -82,8 +83,8 @@ export class ClusterState {
   }
 
   /**
-   * The picture with what is known about its nodes now. While no leader responds, a node's silence
-   * is measured by the clock, because all recordings may have ended.
+   * Updates a picture of the quorum with what is known about its nodes now. While no leader
+   * responds, a node's silence is measured by the clock, because all recordings may have ended.
    * @type {(picture: Picture, clock_us?: number) => Picture}
    */
   present(picture, clock_us = 0) {

@@ -52,7 +52,7 @@ function lessonOf({ lost, first_lost: first, repeated, refused, refusal, acks, p
 export class Customers {
   /** @type {Tally | null} */
   tally = null;
-  /** @type {boolean | null} null: not known */
+  /** @type {boolean | null} Whether the cluster uses slow failover, or null until that is known. */
   isFailoverSlow = null;
   isStarting = false;
   isLoaded = false;
@@ -65,7 +65,8 @@ export class Customers {
     this.app = app;
     this.refresh = new Refresh(app, () => this.update(() => get('/api/customers')), every_ms);
     this.refresh.now();
-    // Without an answer there is no switch. The page says why when it asks for the cluster.
+    // If this request fails, the failover switch stays hidden. The page's request for the cluster
+    // reports the error.
     get('/api/failover').then(
       ({ slow }) => {
         this.isFailoverSlow = slow;
@@ -116,7 +117,7 @@ export class Customers {
     if (!(await this.app.try(() => send('POST', '/api/failover', { slow })))) this.isFailoverSlow = !slow;
   }
 
-  // Their own lines need no recording.
+  // The lines of the customers' producer and consumer in the picture. They need no recording.
   /** @returns {Flow[]} */
   get flows() {
     if (!this.tally || this.tally.state === 'finished') return [];
@@ -130,7 +131,8 @@ export class Customers {
   /**
    * @param {ClusterNode[]} nodes
    * @param {import('./orders.mjs').Orders | false} orders
-   * @param {{ tally?: Tally | null, isQuiet?: boolean }} options a quiet form has no blue button
+   * @param {{ tally?: Tally | null, isQuiet?: boolean }} options With `isQuiet`, the form's button
+   *   is not highlighted.
    */
   view(nodes, orders, { tally = this.tally, isQuiet = false } = {}) {
     if (this.app.console.read_only && !tally) return undefined;
@@ -175,7 +177,8 @@ export class Customers {
     );
   }
 
-  // Without controls, and without the lesson that the learner has been asked to predict.
+  // The view during a guided round. It has no controls, and omits the lesson that the learner is
+  // asked to predict.
   /** @type {(nodes: ClusterNode[], tally: Tally, flows: Flow[], rejected?: number) => unknown} */
   guidedView(nodes, tally, flows, rejected = 0) {
     const leader = nodes.find(({ id, is }) => id === tally.leader && is === 'up');

@@ -13,17 +13,23 @@ import { h } from '../view.mjs';
 const moving_ms = 2500;
 const remembered_ms = 10_000;
 const requests_max = 2000;
-const boxes_max = 5; // on each side
+const boxes_max = 5; // The most boxes in one column of the picture.
 const width = 440;
 const box = { width: 116, height: 30, gap: 6 };
 
 // What the live recording has shown of clients lately.
 export class Traffic {
-  /** @type {Map<number, number>} the node of each frame */
+  /**
+   * The node that received each request, by the request's frame number.
+   * @type {Map<number, number>}
+   */
   nodes = new Map();
   /** @type {Map<string, Omit<Flow, 'isMoving'> & { seen: number, moved: number }>} */
   known = new Map();
-  /** @type {Map<number, Row>} by id, because a row comes again when it grows */
+  /**
+   * Rejected Produce requests by row id, because a row is sent again when it grows.
+   * @type {Map<number, Row>}
+   */
   rejections = new Map();
 
   /** @type {(entries: { kind: string, frame: number, node: number }[], rows: Row[]) => void} */
@@ -80,7 +86,7 @@ const boxAt = (x, y, title, below, classes = '') =>
 /**
  * @param {Flow[]} flows
  * @param {import('../model/cluster.mjs').ClusterNode[]} all
- * @param {number} leader of the customers' topic
+ * @param {number} leader The node that leads the customers' topic.
  */
 export function flowsView(flows, all, leader) {
   const nodes = all.slice(0, boxes_max);

@@ -11,14 +11,15 @@ const titles = () => ({
 const look_ms = 200;
 const restart_ms_max = 60_000;
 
-// The console restarts at the end of a switch, and does not respond meanwhile.
+// Rethrows the error unless the console is unreachable, which it is while it restarts after a
+// switch.
 /** @type {(error: { status?: number }) => void} */
 function unlessRestarting(error) {
   if (error.status !== 0) throw error;
 }
 
 export class Layout {
-  wanted = ''; // while it starts
+  wanted = ''; // The name of the layout that is being started, if any.
 
   /** @param {import('../place.mjs').App} app */
   constructor(app) {

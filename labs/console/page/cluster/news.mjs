@@ -10,10 +10,12 @@ import { Traffic } from './flows.mjs';
  * @typedef {import('../model/quorum.mjs').Step} Step
  */
 
-const other_icons = new Set(['note', 'group', 'denied']); // as the history's news (live/live_feed.cc)
+// Rows with these icons are no cluster news. live/live_feed.cc makes the same choice.
+const other_icons = new Set(['note', 'group', 'denied']);
 const lines_max = 200;
 const burst_us = 1_000_000;
-const burst_shown = 3; // of the hundreds of partitions that one death changes
+// Only this many rows of a burst are shown, because one death can change hundreds of partitions.
+const burst_shown = 3;
 
 /** @param {{ icon?: string, kind?: string, event?: string }} [each] */
 const isWanted = (each = {}) =>
@@ -23,7 +25,7 @@ const isWanted = (each = {}) =>
   each.event === 'quorum';
 
 /**
- * Rows about partitions that came together.
+ * Groups consecutive rows about partitions that arrived within a second of each other.
  * @param {Row[]} rows
  */
 function burstsOf(rows) {

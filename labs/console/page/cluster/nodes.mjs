@@ -74,7 +74,7 @@ function brokerView(node, cluster, flows) {
   );
 }
 
-// Outside ./lab cluster, only the quorum names a controller that is no broker.
+// A controller that is no broker. Outside ./lab cluster, only the quorum's description names it.
 /** @type {(node: import('../model/node_states.mjs').NodeState) => unknown} */
 const controllerView = ({ isReady, host, port }) =>
   h(

@@ -25,12 +25,16 @@ const warning = () =>
 export class Orders {
   /** @type {{ command: string, output: string } | undefined} */
   last;
-  /** @type {import('../model/cluster.mjs').Cluster | undefined} as the page shows it */
+  /**
+   * The cluster as the page currently shows it.
+   * @type {import('../model/cluster.mjs').Cluster | undefined}
+   */
   cluster;
 
   /**
    * @param {import('../place.mjs').App} app
-   * @param {() => Promise<void>} done the cluster may have changed
+   * @param {() => Promise<void>} done Called after each command, because the cluster may have
+   *   changed.
    */
   constructor(app, done) {
     this.app = app;

@@ -30,7 +30,7 @@ function entriesIn(lines) {
 
 /**
  * @param {import('./editor.mjs').Editor} editor
- * @param {string[]} wrong the keys whose answers the latest grade rejected
+ * @param {string[]} wrong The keys whose answers the latest grade rejected.
  */
 export function answersForm(editor, wrong) {
   const file = editor.workspace.files.find(({ name }) => name === answers_file);

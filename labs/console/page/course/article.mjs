@@ -1,5 +1,6 @@
-// A text that md4c rendered, as a description for view.mjs. Only the elements of Markdown pass, without
-// their attributes. A link leads to a text that the console has, or to the web; any other is its words.
+// Converts HTML that md4c rendered into a view for view.mjs. Only Markdown's elements are kept,
+// without their attributes. A link must lead to a text of the console or to the web; any other link
+// becomes plain text.
 import { copyable } from '../parts/copyable.mjs';
 import { h } from '../view.mjs';
 import { colored } from './syntax.mjs';
@@ -31,7 +32,7 @@ const elements = new Set([
   'summary',
 ]);
 
-// As GitHub names a heading, so that the same links work there and here.
+// Returns a heading's anchor as GitHub forms it, so that the same links work there and here.
 /** @type {(heading: string) => string} */
 const anchorOf = (heading) =>
   heading
@@ -39,7 +40,7 @@ const anchorOf = (heading) =>
     .replace(/[^\p{L}\p{M}\p{N} _-]/gu, '')
     .replaceAll(' ', '-');
 
-// The reader's language decides, not that of the link.
+// Removes the language from a link's path, because the reader's language chooses the translation.
 /** @type {(path: string) => string} */
 const inEnglish = (path) => path.replace(/\.[a-z]{2,3}\.md$/, '.md');
 
@@ -50,7 +51,8 @@ const usual_console = 'http://127.0.0.1:8088/';
  * @param {Origin} origin
  */
 function addressOf(href, { path, texts }) {
-  if (href.startsWith(usual_console)) return href.slice(usual_console.length).replace(/^[/\\]*/, '/'); // this one may have another port
+  // A link to the default console becomes relative, because this console may have another port.
+  if (href.startsWith(usual_console)) return href.slice(usual_console.length).replace(/^[/\\]*/, '/');
   if (/^(https?:\/\/|#)/i.test(href)) return href;
   if (!/^\.{0,2}[\w./%-]+(#.*)?$/.test(href) || href.startsWith('/')) return undefined;
   const target = new URL(href, `file:///${path}`);
@@ -58,7 +60,7 @@ function addressOf(href, { path, texts }) {
   return known && known.address + target.hash;
 }
 
-// Or a table of bytes.
+// Whether a code block is a drawing of box characters or arrows, or a hex dump.
 /** @type {(block: Element) => boolean} */
 const isDrawing = ({ localName, textContent }) =>
   localName === 'pre' && /[─-◿→←]|^[0-9a-f]{2}( [0-9a-f]{2})* {2}/m.test(textContent ?? '');
@@ -95,7 +97,8 @@ function viewOf(node, origin) {
   if (tag === 'pre') return isDrawing(node) ? drawing(words) : codeBlock(words, language);
   if (tag === 'table') return h('div', { class: 'table' }, h(tag, null, inside()));
   if (tag === 'code') {
-    // a lab's text names a note by its path: it is also read as a file
+    // A lab's text names a note by its path, because it is also read as a file. Make that path a
+    // link.
     const known = !node.closest('a') && origin.texts.find((text) => [text.path, text.shown].includes(inEnglish(words)));
     return known
       ? h('a', { href: known.address }, h(tag, null, known.path))
@@ -130,8 +133,9 @@ function foldDetails(body) {
   }
 }
 
-// The goal begins with a bold label, such as "Goal.", in any language. It ends at a diagram or a heading.
-// The text above it stays above it, because that text defines the goal's words.
+// Removes a lab's goal from the body, and returns it. The goal begins with a bold label, such as
+// "Goal.", in any language. It ends at a diagram or a heading. The text above it stays above it,
+// because that text defines the goal's words.
 /** @param {HTMLElement} body */
 function takeGoal(body) {
   const isLabeled = (/** @type {Element} */ { innerHTML }) => /^<strong>\p{L}[\p{L}\p{M}]*\p{P}<\//u.test(innerHTML);
@@ -143,9 +147,10 @@ function takeGoal(body) {
 }
 
 /**
- * `title` is its first heading, `heading` the view of that, and `body` of the rest, without the `goal`.
- * In a lab's text, `background` is the part of `body` above the heading of the steps, and `beforeSteps`
- * is between that heading and their list.
+ * Splits a rendered text into views. `title` is the text of its first heading, `heading` the view
+ * of that heading, and `body` the view of the rest, without the `goal`. In a lab's text,
+ * `background` is the part of `body` above the heading of the steps, and `beforeSteps` is between
+ * that heading and their list.
  * @param {string} html
  * @param {Origin} origin
  * @param {{ hasGoal?: boolean, stepsHeadings?: string[] }} options

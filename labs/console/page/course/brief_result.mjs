@@ -104,7 +104,8 @@ export function briefResult(place, lab) {
   return h(
     'div',
     {
-      key: `result ${own?.began_ms}`, // a new run scrolls to the top
+      // A new run has a new key, so its result starts scrolled to the top.
+      key: `result ${own?.began_ms}`,
       class: `under-editor ${hasReasons ? 'with-reasons' : ''} ${isReplaying ? 'replaying' : ''}`,
       onclick,
     },

@@ -1,4 +1,4 @@
-// The checks of a step, or of a run that goes on.
+// Draws the checks of a step, or of a run in progress.
 import { t, withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
 

@@ -8,14 +8,14 @@ import { codeMirror, modeOf } from './syntax.mjs';
  * @typedef {object} CodeArea
  * @property {HTMLElement} element
  * @property {(file: WorkFile, handlers: Handlers) => void} show
- * @property {(line: number, error?: string) => void} mark until the text changes
+ * @property {(line: number, error?: string) => void} mark Marks a line until the text changes.
  * @property {() => void} unmark
- * @property {string} [error] the one that it shows at its line
+ * @property {string} [error] The error message that is currently shown at its line.
  */
 
 const lines_above_mark = 8;
 
-// Both areas have \n between their lines. A file from Windows keeps its own.
+// Both kinds of editor use \n between lines. A file from Windows gets its \r\n back in put().
 /** @type {(text: string) => string} */
 const typed = (text) => text.replace(/\r\n?/g, '\n');
 /** @type {(file: WorkFile, text: string) => void} */
@@ -66,7 +66,10 @@ function plainArea() {
 /** @implements {CodeArea} */
 class MirrorArea {
   element = document.createElement('div');
-  /** @type {WeakMap<WorkFile, any>} each file keeps its cursor and its undo */
+  /**
+   * A CodeMirror document for each file, so that each keeps its cursor and undo history.
+   * @type {WeakMap<WorkFile, any>}
+   */
   documents = new WeakMap();
   /** @type {{ file: WorkFile, handlers: Handlers } | undefined} */
   shown;

@@ -8,7 +8,7 @@ import { h } from '../view.mjs';
 /** @typedef {import('./types.mjs').App} App */
 /** @typedef {import('./types.mjs').Grading} Grading */
 
-/** @type {Map<string, number>} how far each address was scrolled when the reader left it */
+/** @type {Map<string, number>} The scroll position of each address when the reader left it. */
 const scrolled = new Map();
 
 /** @template {import('./types.mjs').Languages} Answer */
@@ -25,7 +25,7 @@ export class CoursePlace {
 
   /**
    * @param {App} app
-   * @param {string} source where the server has this page's answer
+   * @param {string} source The API address from which the page loads its data.
    * @param {Record<string, string>} query
    */
   constructor(app, source, query = {}) {
@@ -46,7 +46,8 @@ export class CoursePlace {
         state: (/** @type {boolean} */ isOpen) => this.connected(isOpen),
       }),
     ];
-    this.ready = Promise.resolve().then(reload); // when a subclass has its fields
+    // The first load is deferred until a subclass's constructor has set its fields.
+    this.ready = Promise.resolve().then(reload);
   }
 
   close() {
@@ -81,12 +82,14 @@ export class CoursePlace {
     const hasTicked = (state.progress?.completed_step ?? 0) > (progress?.completed_step ?? 0);
     const hasEnded = state.verdict ? state.verdict.run !== verdict?.run : running && !state.running;
     this.grading = state;
-    if (hasEnded || hasTicked) this.load(); // so that a verdict is drawn together with the progress that it made
+    // Reload, so that a verdict is drawn together with the progress that it made.
+    if (hasEnded || hasTicked) this.load();
     this.advanced();
     this.app.redraw();
   }
 
-  // Then the state of grading says when the progress is stored.
+  // Whether this console grades the run. If so, the state of grading says when its progress is
+  // stored.
   /** @param {string} run */
   isGradedHere(run) {
     const { running, trying, lab, verdict } = this.grading ?? {};
@@ -95,7 +98,8 @@ export class CoursePlace {
 
   advanced() {}
 
-  // A console that has ended runs nothing. Asking it says so at the head of the page.
+  // Handles a change of the connection. A console that has ended grades nothing, and the reload
+  // shows its absence at the top of the page.
   /** @param {boolean} isOpen */
   connected(isOpen) {
     if (isOpen === this.isConnected) return;
@@ -104,7 +108,9 @@ export class CoursePlace {
     this.load();
   }
 
-  /** @param {string} [except] the lab whose page says it itself */
+  /**
+   * @param {string} [except] A lab to leave out, because its own page already shows its grading.
+   */
   busyLab(except) {
     const { lab, running, watching } = this.grading ?? {};
     return (

@@ -9,7 +9,10 @@ const key_steps = { ArrowLeft: -3, ArrowUp: -3, ArrowRight: 3, ArrowDown: 3 };
 
 /** @typedef {'vertical' | 'horizontal'} Orientation */
 
-/** @type {(orientation: Orientation) => string} empty until the learner has moved it */
+/**
+ * Returns the stored position, which is empty until the learner has moved the divider.
+ * @type {(orientation: Orientation) => string}
+ */
 export const dividerPosition = (orientation) => localStorage.getItem(`${orientation}-divider`) ?? '';
 
 /** @type {(orientation: Orientation, label: string, redraw: () => void) => unknown} */

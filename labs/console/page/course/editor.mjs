@@ -10,9 +10,9 @@ import { isUnsaved, Workspace } from './workspace.mjs';
  * @typedef {import('./types.mjs').SourceLine} SourceLine
  */
 
-const look_ms = 1500; // for what another editor has saved
+const look_ms = 1500; // How often the editor checks for files that another editor has saved.
 
-// Without its folders, unless another file has the same name.
+// Returns a file's label: its name without folders, unless another file has the same name.
 /** @type {(file: WorkFile, files: WorkFile[]) => string} */
 function labelOf({ name }, files) {
   const last = name.slice(name.lastIndexOf('/') + 1);
@@ -22,9 +22,9 @@ function labelOf({ name }, files) {
 export class Editor {
   /** @type {import('./code_area.mjs').CodeArea | null} */
   area = null;
-  /** @type {SourceLine | null} for the next drawing */
+  /** @type {SourceLine | null} The line that the next redraw marks. */
   target = null;
-  hasTyped = false; // since the result came, or was clicked
+  hasTyped = false; // Whether the learner has typed since the result arrived or was clicked.
 
   /**
    * @param {import('./types.mjs').App} app
@@ -73,14 +73,16 @@ export class Editor {
    * Opens the program's error. Otherwise it opens the TODO of a new step, unless the learner is typing.
    * @param {import('./types.mjs').Lab} lab
    * @param {SourceLine | undefined} error
-   * @param {boolean} isFinished the learner has not gone on to the new step yet
+   * @param {boolean} isFinished True if the learner has finished a step, but has not gone on to the
+   *   next one.
    */
   point({ todo, steps_done: step, wrong_answers: wrong, lesson_run: lesson, runs }, error, isFinished) {
     const { workspace } = this;
     const isNewStep = !isFinished && step > workspace.step && workspace.unsaved.length === 0;
     const wanted = [error, isNewStep && wrong.length === 0 ? todo : null];
     const target = wanted.find((each) => workspace.files.some(({ name }) => name === each?.file)) ?? null;
-    const revealsFix = target === todo && lesson === runs[0]?.id; // the learner is meant to find that line
+    // The TODO is not marked if finding that line is the step's lesson.
+    const revealsFix = target === todo && lesson === runs[0]?.id;
     this.area?.unmark();
     this.target = revealsFix ? null : target;
     workspace.chosen = target?.file ?? workspace.chosen;
@@ -178,7 +180,8 @@ export class Editor {
     if (this.area.element.parentNode !== host) host.append(this.area.element);
     const { error } = this.area;
     this.area.show(file, this.handlers);
-    if (error !== this.area.error) this.app.redraw(); // in another file, the result has to show the error
+    // After a change to another file, the result panel has to show the error instead.
+    if (error !== this.area.error) this.app.redraw();
     if (this.target) this.area.mark(this.target.line, this.target.text);
     this.target = null;
   }

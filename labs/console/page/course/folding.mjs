@@ -1,5 +1,5 @@
-// A <details> that is open at first or not, and then stays as the reader leaves it. Another key is a
-// new one.
+// A <details> element that starts as `isOpen` says, and then stays as the reader leaves it. A new
+// key creates a new element.
 import { h } from '../view.mjs';
 
 /** @type {WeakSet<Element>} */

@@ -48,7 +48,8 @@ const watchBox = (place) =>
     ` ${place.isEditing ? t('Grade on each save') : t('on each save')}`,
   );
 
-// Grade is blue unless the page shows another blue button: to a step, or beyond a passed lab.
+// Whether Grade is the highlighted button. It is, unless the page highlights another one, which
+// leads to a step or beyond a passed lab.
 /** @type {(place: LabPlace, lab: Lab) => boolean} */
 function isGradeNext({ tab, cursor }, lab) {
   if (tab !== 'task' || lab.steps.length === 0) return lab.state !== 'passed';

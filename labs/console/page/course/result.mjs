@@ -34,7 +34,8 @@ const textOf = ({ head, omitted, tail }) =>
     (omitted > 0 ? `\n\n${t('… {} bytes left out …', number(omitted))}\n\n${plainOutput(tail)}` : '')
   ).trimEnd();
 
-// The text for learners that a rule sends the reader to: a note, or a file of the lab's folder.
+// Returns a link to the text for learners that a rule sends the reader to: a note, or a file of the
+// lab's folder.
 /** @type {(lab: Lab, rule: string) => unknown} */
 export function readingFor({ id, texts, reading }, rule) {
   const [name] = reading[rule] ?? [];
@@ -87,21 +88,21 @@ const progressView = ({ checks, awaited, cause, completed_step: step }) => [
 export class LabResult {
   /** @type {RunPlace | null} */
   shown = null;
-  loading = ''; // the run and the language that were asked for last
-  answered = ''; // the run about which the server has answered last
-  began = 0; // of the run that goes on, by this browser's clock
+  loading = ''; // The run and the language that were requested last.
+  answered = ''; // The run of the server's latest response.
+  began = 0; // When the current run began, by this browser's clock.
   /** @type {Grading | null} */
   told = null;
   output = '';
-  isAtEnd = true; // of the output: then it follows what comes
-  /** @type {'grade' | 'try' | ''} from the click until the run has begun */
+  isAtEnd = true; // Whether the output is scrolled to its end. If so, it follows new output.
+  /** @type {'grade' | 'try' | ''} The requested action, from the click until its run has begun. */
   requested = '';
-  replayed = ''; // the run whose picture has its slider
-  opened = ''; // the run at whose error the output was opened
+  replayed = ''; // The run whose picture shows the replay slider.
+  opened = ''; // The run whose output has already been scrolled to its first error.
 
   /**
    * @param {import('./types.mjs').App} app
-   * @param {URLSearchParams} query without `run`, it always shows the latest run
+   * @param {URLSearchParams} query Without the parameter `run`, the latest run is shown.
    */
   constructor(app, query) {
     this.app = app;
@@ -114,7 +115,8 @@ export class LabResult {
     clearInterval(this.clock);
   }
 
-  // What the console graded last, unless the reader chose another run or a terminal graded since.
+  // Returns `grading` if its run is the one to show. Returns null if the reader chose another run,
+  // or a terminal has graded since.
   /** @type {(lab: Lab, grading: Grading | null) => Grading | null} */
   inView({ runs: [latest] }, grading) {
     const run = grading?.verdict?.run;
@@ -155,7 +157,8 @@ export class LabResult {
     });
     if (wanted !== this.loading) return;
     this.shown = new RunPlace(this.app, [id], { document: unpack(document) });
-    this.shown.player.moved = () => {}; // the address stays the lab's
+    // Moving the player's cursor must not change the lab's address.
+    this.shown.player.moved = () => {};
     if (this.rows) this.shown.player.filterRows(this.rows);
     this.app.redraw();
   }
@@ -182,7 +185,8 @@ export class LabResult {
   }
 
   /**
-   * What the run in view is about. `isFinished`: the step that it completed is still on the screen.
+   * Classifies the result of the shown run. `isFinished` means that the step that it completed is
+   * still on the screen.
    * @param {Lab} lab
    * @param {Grading | null} grading
    * @param {boolean} isFinished
@@ -308,7 +312,8 @@ export class LabResult {
       : headline('◌', t('Reading the verdict …'));
   }
 
-  // It opens at the program's first error, and otherwise follows what comes.
+  // Draws the run's output. It is scrolled to the program's first error, or otherwise follows new
+  // output.
   /** @type {(isNeeded: boolean, judged?: { run: string, first_error: { text: string } }, name?: string) => unknown} */
   outputView(isNeeded, judged, name = t('What your program and the grader printed')) {
     const { output } = this;

@@ -44,7 +44,8 @@ function labelOf(run, state, { partition, node }, rows) {
   };
 }
 
-// Who has committed a partition's records, in the order of the offsets.
+// Returns the names of the clients that have committed a partition's offsets, in the order of the
+// offsets.
 /** @type {(run: any, track: { who: string }[], time: number) => string[]} */
 const readersOf = (run, track, time) =>
   [...new Set(track.map(({ who: id }) => run.cast.of(id)))]
@@ -102,7 +103,8 @@ function subjectMarks({ cells }, rows, { records, isRecognized }) {
   const retried = isRecognized && cells.find((cell) => cell.isSubject);
   if (retried) return [{ offset: retried.offset, sign: '↑', words: t('sent again, but stored only once') }];
   if (!records.some(({ offset }) => offset >= 0)) return [];
-  // Where the grader's records and the program's are compared, each row says whose it has.
+  // When the picture compares the grader's records with the program's, each row says who wrote its
+  // records.
   /** @type {(among: Row['cells'], isGraders: boolean) => Row['cells'][0] | undefined} */
   const first = (among, isGraders) => among.find((cell) => cell.isSubject && (cell.who === 'lab') === isGraders);
   if (![true, false].every((isGraders) => rows.some((row) => first(row.cells, isGraders)))) return [];
@@ -134,7 +136,8 @@ function missingRows({ records }) {
 }
 
 /**
- * `isFocused`: topics without a record of the subject are only named.
+ * Returns the rows to draw. With `isFocused`, topics without a record of the subject are only
+ * listed in `others`.
  * @type {(run: any, time: number, subject: Subject, isFocused: boolean) => { rows: DrawnRow[], others: string[] }}
  */
 function drawnRows(run, time, subject, isFocused) {
@@ -162,7 +165,10 @@ function drawnRows(run, time, subject, isFocused) {
   };
 }
 
-/** @type {WeakMap<object, { key: string } & ReturnType<drawnRows>>} each key press draws the page again */
+/**
+ * Caches each run's rows, because every key press redraws the page.
+ * @type {WeakMap<object, { key: string } & ReturnType<drawnRows>>}
+ */
 const latest = new WeakMap();
 
 /** @type {(run: any, beat: any, subject: Subject, isFocused: boolean) => unknown} */
@@ -213,7 +219,8 @@ function legendView(clients) {
 }
 
 /**
- * `finding`: the failure that the result states. Without one, the picture shows the end of the run.
+ * Draws the run. `finding` is the failure that the result states. Without one, the picture shows
+ * the end of the run.
  * @type {(player: any, finding: Finding | undefined, isReplaying: boolean) => unknown}
  */
 export function runPicture(player, finding, isReplaying) {

@@ -3,15 +3,16 @@
 
 /** @typedef {import('./types.mjs').Lab} Lab */
 
-// While a step that was done is broken, it is shown. Its repair leads back to the step that the learner had reached.
+// Whether a step that was done is broken now. That step is then shown. Its repair leads back to the
+// step that the learner had reached.
 /** @type {(lab: Lab) => boolean} */
 const isRepairing = ({ checklist, steps_done: done }) => checklist[done]?.state === 'broken';
 
 export class StepCursor {
-  /** @type {'step' | 'goal' | 'text' | ''} the tab beside the editor */
+  /** @type {'step' | 'goal' | 'text' | ''} The selected tab beside the editor. */
   tab = '';
   working = 0;
-  lookedAt = 0; // another step, which the learner has chosen
+  lookedAt = 0; // A step that the learner has chosen to view, or 0 for the current one.
 
   /** @param {string} lab */
   constructor(lab) {
@@ -20,9 +21,10 @@ export class StepCursor {
   }
 
   /**
-   * A later run that finished no step also leads on, and so does a wrong answer in answers.txt.
+   * Updates the current step from the lab's progress. A finished step is left after a later run
+   * that finished no step, or after a wrong answer in answers.txt.
    * @param {Lab} lab
-   * @param {boolean} isUnjudged the latest run goes on, or was stopped
+   * @param {boolean} isUnjudged True if the latest run is in progress, or was stopped.
    */
   follow(lab, isUnjudged) {
     const [latest] = lab.runs;
@@ -56,7 +58,7 @@ export class StepCursor {
     return this.lookedAt || this.current(lab);
   }
 
-  // Without a step, it returns to the current one.
+  // Shows a step. Without an argument, it returns to the current one.
   show(step = 0) {
     this.tab = 'step';
     this.lookedAt = step;

@@ -15,7 +15,8 @@ import { onward } from './path.mjs';
 /** @typedef {import('./types.mjs').LabQuestion} LabQuestion */
 /** @typedef {import('../places/lab.mjs').default} LabPlace */
 
-// A stage's heading is "Stage 3 · Metadata". A teacher's step may have no title.
+// Returns a step's title, or else that of its stage's heading, such as "Stage 3 · Metadata". A
+// teacher's step may have no title.
 /** @type {(place: LabPlace, lab: Lab, step: number) => string} */
 const titleOf = (place, lab, step) =>
   lab.checklist[step - 1].title.replace(/\p{P}$/u, '') || (place.stages[step]?.title.split(' · ').at(-1) ?? '');
@@ -67,7 +68,8 @@ function questionView(place, lab, asked) {
   });
 }
 
-// The last step also has those that come after it. An open question keeps the following ones folded.
+// Draws a step's questions. The last step also has those that come after it. An open question keeps
+// the following ones folded.
 /** @type {(place: LabPlace, lab: Lab, step: number) => unknown[]} */
 function questionsOf(place, lab, step) {
   const offered = place.takesOrders && lab.folder ? lab.questions : [];
@@ -124,7 +126,7 @@ function taskOf(place, lab, step) {
   );
 }
 
-// The result below the editor has the facts of the rule that failed.
+// Draws a step's checks. The details of the failed rule are left to the result below the editor.
 /** @type {(place: LabPlace, lab: Lab, step: number) => unknown} */
 function checksOf(place, lab, step) {
   const explained = place.isEditing && place.result.explainedRule(lab, place.own);

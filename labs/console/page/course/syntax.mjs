@@ -2,7 +2,10 @@
 // only read. Without that package, code stays plain.
 import { h } from '../view.mjs';
 
-/** @type {Record<string, string>} by a file's ending, or a code block's language */
+/**
+ * CodeMirror's modes, by file extension or by a code block's language.
+ * @type {Record<string, string>}
+ */
 const modes = {
   py: 'python',
   python: 'python',
@@ -40,7 +43,7 @@ let library = null;
 /** @type {Promise<any> | undefined} */
 let loading;
 
-// Null without the package.
+// Loads CodeMirror once. It resolves to null if the package is not installed.
 export const codeMirror = () =>
   (loading ??= script('lib/codemirror')
     .then(() =>
@@ -56,7 +59,7 @@ export const codeMirror = () =>
       () => null,
     ));
 
-/** @type {(text: string, name: string) => unknown[][]} the parts of each line */
+/** @type {(text: string, name: string) => unknown[][]} Returns the colored tokens of each line. */
 export function coloredLines(text, name) {
   const mode = modeOf(name);
   if (!library || !mode) return text.split(/\r\n?|\n/).map((line) => [line]);

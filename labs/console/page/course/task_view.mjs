@@ -9,7 +9,7 @@ import { stepView } from './step_view.mjs';
 /** @typedef {import('./types.mjs').Lab} Lab */
 /** @typedef {import('../places/lab.mjs').default} LabPlace */
 
-// The other texts of the lab's folder, in the order of their names.
+// Links to the previous and the next text in the lab's folder, in the order of their names.
 /** @param {Lab} lab */
 function neighbors({ id, text, texts }) {
   const own = texts.filter(({ address }) => address.startsWith(`/lab/${id}/`));

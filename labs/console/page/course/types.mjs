@@ -1,4 +1,5 @@
-// What the server answers about the course: labs/cli/page_commands.cc, labs/console/course/grading.h.
+// The types of the server's responses about the course: labs/cli/page_commands.cc,
+// labs/console/course/grading.h.
 
 /**
  * @typedef {{ id: string, title: string, goal: string, state: 'new' | 'begun' | 'passed',
@@ -13,7 +14,8 @@
  * @typedef {{ id: string, outcome: string, headline: string, seed: number, time_ms: number }} ListedRun
  * @typedef {import('../parts/question.mjs').Question & { step: number, run: string, rows: string }} LabQuestion
  * @typedef {{ id?: string, text: string, state: 'met' | 'not-met' | 'not-reached', detail?: string }} Check
- * @typedef {{ file: string, line: number, text?: string }} SourceLine with a text, it is an error
+ * @typedef {{ file: string, line: number, text?: string }} SourceLine A line with a `text` is the
+ *   location of that error.
  * @typedef {Summary & Text & { folder: string | null, files: string[], starters: Starter[], starter: string,
  *           steps: string[], steps_done: number, earlier_step_first: string, can_try: boolean, lacks_python: boolean,
  *           next_graded_step: number, steps_error: string, step_runs: Record<string, number>,
@@ -27,7 +29,7 @@
  *
  * @typedef {{ head: string, omitted: number, tail: string }} Output
  * @typedef {{ run: string, ending: string, ending_text: string, program: string,
- *             first_error: Required<SourceLine> }} Ending how the program ended, in a verdict or after Run
+ *             first_error: Required<SourceLine> }} Ending How the program ended, in a verdict or after Run.
  * @typedef {{ checks: { text: string, met: boolean }[], awaited: string, cause: string,
  *             completed_step?: number }} Progress
  * @typedef {{ lab: string, running: boolean, watching: boolean, stopped: boolean, began_ms: number,

@@ -29,7 +29,8 @@ const controls = /[\x00-\x08\x0b-\x1f\x7f]/g;
 /* eslint-enable no-control-regex */
 
 /**
- * Without colors and other orders to a terminal. Of a line that was written over, the last form.
+ * Removes colors and other terminal control codes. Of a line that was overwritten, only the last
+ * form stays.
  * @param {string} text
  */
 export const plainOutput = (text) =>
@@ -41,7 +42,7 @@ export const plainOutput = (text) =>
     .replace(controls, '');
 
 /**
- * The latest thing that the grader announced.
+ * Returns the grader's latest "lab: ..." message in the output.
  * @param {string} output
  */
 export const announcement = (output) => [...output.matchAll(/^(?:kraft)?lab: (.*)/gm)].at(-1)?.[1];

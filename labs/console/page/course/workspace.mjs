@@ -7,9 +7,10 @@ import { get, path, send } from '../api.mjs';
  * @typedef {{ name: string, text?: string, version?: string, why_not?: string }} StoredFile
  * @typedef {object} WorkFile
  * @property {string} name
- * @property {string} text as it is in the page
- * @property {StoredFile} stored what that began from
- * @property {StoredFile} [theirs] what is on the disk now, if it is something else; no text: deleted
+ * @property {string} text The file's current text in the editor.
+ * @property {StoredFile} stored The stored version that the editing began from.
+ * @property {StoredFile} [theirs] The version on the disk, if it has changed since. It has no text
+ *   if the file was deleted.
  */
 
 /** @type {Map<string, Workspace>} */
@@ -22,7 +23,8 @@ addEventListener('beforeunload', (event) => {
   if ([...workspaces.values()].some(({ unsaved }) => unsaved.length > 0)) event.preventDefault();
 });
 
-// The program first, then what belongs to it, and last the script that starts it.
+// Ranks a file for sorting: the program first, then its other files, then the `run` script, and
+// last generated or uneditable files.
 /** @type {(file: WorkFile) => number} */
 function rankOf({ name, stored }) {
   if (stored.why_not || /^go\.(mod|sum)$/.test(name)) return 4;
@@ -36,9 +38,9 @@ export class Workspace {
   files = [];
   omitted = 0;
   chosen = '';
-  step = -1; // at whose TODO the editor was opened last
+  step = -1; // The step at whose TODO the editor was last opened.
   lacksToken = false;
-  saves = 0; // that have ended: a response from before one is out of date
+  saves = 0; // Counts the finished saves. A response from before a save is out of date.
   isSaving = false;
   saving = Promise.resolve(true);
 
@@ -106,7 +108,8 @@ export class Workspace {
     Object.assign(file, { stored: file.theirs ?? file.stored, theirs: undefined });
   }
 
-  // False if the learner has to choose first. One save follows the other.
+  // Saves the changed files, after any save in progress. Resolves to false if the learner must
+  // resolve a conflict first.
   save() {
     const next = () => this.saveNow();
     this.saving = this.saving.then(next, next);

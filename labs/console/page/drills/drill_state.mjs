@@ -20,14 +20,15 @@ const isConsoleDown = (error) => /** @type {{ status?: number }} */ (error).stat
 export class DrillState {
   /** @type {Status | undefined} */
   status;
-  /** @type {Set<string>} the commands of this page that have not returned yet, as "services/checkout/stop" */
+  /** @type {Set<string>} This page's commands in progress, such as "services/checkout/stop". */
   busy = new Set();
   answered_ms = 0;
   turn = 0;
 
   /**
    * @param {import('../place.mjs').App} app
-   * @param {(status: Status) => Promise<void>} loadDetails loads what else the page shows with this status
+   * @param {(status: Status) => Promise<void>} loadDetails Loads the other data that the page shows
+   *   with this status.
    */
   constructor(app, loadDetails) {
     this.app = app;
@@ -56,7 +57,7 @@ export class DrillState {
       const hasChanged = this.status && status.state !== this.status.state;
       if (hasChanged && !status.pending) await this.app.inform();
       await this.loadDetails(status);
-      if (turn !== this.turn) return; // a command has changed the drill since
+      if (turn !== this.turn) return; // A newer request has been sent, so this status is outdated.
       Object.assign(this, { status, answered_ms: Date.now() });
       this.app.redraw();
     } catch (error) {

@@ -12,7 +12,7 @@ import { inline } from './text.mjs';
 
 const states = () => ({ running: t('running'), stopped: t('stopped'), crashed: `✕ ${t('crashed')}` });
 
-// A log follows its end, unless the reader has scrolled up.
+// Keeps a log scrolled to its end, unless the reader has scrolled up.
 /** @param {HTMLElement} log */
 function followEnd(log) {
   const wasAtEnd = log.scrollTop + log.clientHeight >= Number(log.dataset.height ?? 0) - 2;

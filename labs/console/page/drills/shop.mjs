@@ -5,7 +5,8 @@ import { h } from '../view.mjs';
 
 /** @typedef {import('./types.mjs').Sample} Sample */
 
-// A healthy shop always has a few orders on their way.
+// A backlog counts as bad from this size on, because a healthy shop always has a few orders on
+// their way.
 const backlog_min = 10;
 const span_s_min = 60;
 

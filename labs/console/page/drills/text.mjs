@@ -10,7 +10,7 @@ export const difficultyOf = (difficulty) => [t('easy'), t('medium'), t('hard')][
 /** @type {(drill: import('./types.mjs').Listed) => string} */
 export const effortOf = ({ difficulty, minutes }) => `${difficultyOf(difficulty)} · ${t('about {} min', minutes)}`;
 
-// A target is a path in the checkout. The console has the notes and the labs.
+// Returns the console's address for a link to a path in the checkout. Only notes and labs have one.
 /** @type {(target: string) => string | undefined} */
 function addressOf(target) {
   const lab = /^labs\/(\d+)_/.exec(target)?.[1];

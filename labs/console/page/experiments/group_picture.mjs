@@ -122,7 +122,10 @@ function consumerCard(consumer, group, button) {
   );
 }
 
-/** @type {(group: Group, button?: Button) => unknown} without `button`, the picture has no controls */
+/**
+ * Draws a group. Without `button`, the picture has no controls.
+ * @type {(group: Group, button?: Button) => unknown}
+ */
 export function groupPicture(group, button) {
   const { id, name, state, partitions, consumers } = group;
   return h(

@@ -8,11 +8,13 @@ import { correct, notYet, outcome, solved, wrong } from './script.mjs';
 /**
  * @typedef {import('../model/group_experiment.mjs').Group} Group
  * @typedef {object} GroupStep
- * @property {(seen: any[]) => string} words gets the observations of the earlier steps
+ * @property {(seen: any[]) => string} words Returns the step's text from the observations of the
+ *   earlier steps.
  * @property {string} button
  * @property {[string, Record<string, unknown>]} command
  * @property {string} during
- * @property {(group: Group, before: Snapshot) => unknown} observe returns false until the effect is visible
+ * @property {(group: Group, before: Snapshot) => unknown} observe Returns what the step caused, or
+ *   false until that is visible.
  * @typedef {ReturnType<typeof snapshotOf>} Snapshot
  * @typedef {{ title: string, intro: string, question: string, choices: import('./script.mjs').Choice[], steps: GroupStep[],
  *             result: (seen: any[]) => import('./script.mjs').Outcome }} Plan
@@ -56,7 +58,8 @@ const addConsumer = (words) => ({
     },
 });
 
-// The duplicates are final when the others have passed everything that the consumer had processed.
+// Observes how the others take over from the consumer `name`. The count of duplicates is final when
+// they have passed everything that it had processed.
 /** @type {(name: string) => GroupStep['observe']} */
 const takeoverFrom = (name) => (group, before) => {
   const gone = group.consumers.find((consumer) => consumer.name === name);
@@ -227,7 +230,8 @@ const stagesOf = ({ words, button, command, during, observe }, index) => [
   },
 ];
 
-// Another tab, or a script, can change the run and its consumers.
+// Returns why the round cannot go on, or false. Another tab or a script can change the run and its
+// consumers.
 /** @type {(plan: Plan, scene: Scene) => string | false} */
 function interruptionOf({ steps }, { stage, run, started_ms: started }) {
   if (stage === 0) return false;

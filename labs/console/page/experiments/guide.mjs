@@ -19,34 +19,42 @@ import {
  * @typedef {import('./script.mjs').Notes} Notes
  * @typedef {import('./script.mjs').Stage<any>} Stage
  * @typedef {{ words: string, button?: string, act?: () => unknown, command?: string, isInstant?: boolean }} Step
- *   without `act`, the learner waits, or types the command; an instant `act` changes only the progress
- * @typedef {import('./script.mjs').Outcome & { moment: any }} Finding a result, with the picture that it is about
+ *   What the guide shows next. Without `act`, the learner waits or types `command`. An instant
+ *   `act` changes only the progress.
+ * @typedef {import('./script.mjs').Outcome & { moment: any }} Finding A round's result, with the
+ *   moment that its picture shows.
  * @typedef {object} Progress
  * @property {boolean} isRunning
  * @property {boolean} isFinished
  * @property {number} round
- * @property {number | null} [prediction] null if the learner skipped the question
- * @property {Notes} notes the guide's own are `stage`, `expected`, `order`, `interruption`, `finding` and `hasActed`
+ * @property {number | null} [prediction] The index of the learner's choice, or null if the question
+ *   was skipped.
+ * @property {Notes} notes The round's state. The guide itself writes `stage`, `expected`, `order`,
+ *   `interruption`, `finding` and `hasActed`.
  */
 
 /**
- * @typedef {object} Host the page of the experiment
- * @property {() => import('./script.mjs').Script<any>} script in the reader's language
+ * @typedef {object} Host The page that shows the experiment.
+ * @property {() => import('./script.mjs').Script<any>} script Returns the script in the reader's
+ *   language.
  * @property {import('../cluster/cluster_state.mjs').ClusterState} state
- * @property {() => object} observe its part of the scene
- * @property {(scene: any) => unknown} capture what it needs to draw this moment again, as plain data
- * @property {() => boolean} [isBlind] its newest request for the scene has failed
- * @property {() => void} [onAct] before an action
- * @property {() => unknown} [refresh] after an action, before the guide looks again
- * @property {() => unknown} [onFinish] prepares the task
- * @property {() => unknown} onLeave stops what the current round has started
+ * @property {() => object} observe Returns what the page observes now, which becomes a part of the
+ *   scene.
+ * @property {(scene: any) => unknown} capture Returns the plain data that the page needs to draw
+ *   this moment again.
+ * @property {() => boolean} [isBlind] Whether the page's newest request for the scene has failed.
+ * @property {() => void} [onAct] Called before an action.
+ * @property {() => unknown} [refresh] Reloads the page's data after an action, before the guide's
+ *   next check.
+ * @property {() => unknown} [onFinish] Called after the last round, to prepare the final task.
+ * @property {() => unknown} onLeave Stops what the current round has started.
  */
 
 /** @type {Progress} */
 const untouched = { isRunning: false, isFinished: false, round: 0, prediction: undefined, notes: {} };
 
 export class Guide {
-  /** @type {Step | undefined} what is shown while an action runs */
+  /** @type {Step | undefined} The step that is shown while its action runs. */
   taken;
   hasActionFailed = false;
 
@@ -80,7 +88,7 @@ export class Guide {
     return { ...this.progress.notes, ...this.host.observe() };
   }
 
-  /** @returns {Finding | undefined} the result that is on the screen */
+  /** @returns {Finding | undefined} The result that is on the screen. */
   get finding() {
     return this.isRunning ? this.progress.notes.finding : undefined;
   }
@@ -124,7 +132,10 @@ export class Guide {
     this.note({ ...notes, stage: (this.progress.notes.stage ?? -1) + 1, order: undefined, finding: undefined });
   }
 
-  /** @returns {Step | undefined} nothing while the question waits for a prediction */
+  /**
+   * @returns {Step | undefined} The step to show, or undefined while the question waits for a
+   *   prediction.
+   */
   nextStep() {
     const { state } = this.host;
     const { layout } = this.script;
@@ -139,7 +150,7 @@ export class Guide {
     const { scene } = this;
     const stage = round.stages[index];
     const isAsking = this.progress.prediction === undefined && index >= (round.setup ?? 0);
-    // The order is noted at once: after a kill, another node is the leader.
+    // The command for a node is stored at once, because after a kill another node is the leader.
     const order = isAsking ? undefined : (noted ?? (stage.order?.(scene) || undefined));
     if (order && !noted) this.note({ order });
     const difference = (layout && differenceFrom(state, expected, order)) || round.interruption?.(scene);
@@ -167,7 +178,7 @@ export class Guide {
   /** @type {(interruption: string) => Step} */
   interruptedStep(interruption) {
     if (this.progress.notes.stage === 0) {
-      this.repeat(); // nothing has been done yet
+      this.repeat(); // The round has done nothing yet, so it restarts without asking.
       return { words: interruption };
     }
     if (!this.progress.notes.interruption) this.note({ interruption });
@@ -229,7 +240,8 @@ export class Guide {
     return { words, button: this.isAtLastStage ? t('Next round') : t('See what follows'), act, isInstant: true };
   }
 
-  // The guide makes its next check only with a state from after the action.
+  // Runs a step's action, and then reloads, so that the guide's next check sees the action's
+  // effect.
   /** @param {Step} step */
   async take({ words, act }) {
     this.taken = { words };

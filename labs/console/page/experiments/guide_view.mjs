@@ -171,7 +171,8 @@ function endingView(guide, playground) {
 }
 
 /**
- * The page's own picture and free buttons are part of the task at the ending, and follow the guide before that.
+ * Draws the experiment. `playground` draws the page's own picture and buttons, which follow the
+ * guide during the rounds, and are part of the task at the ending.
  * @type {(guide: Guide, playground: () => unknown) => unknown}
  */
 export function guideView(guide, playground) {

@@ -12,7 +12,8 @@ import { guideView } from './guide_view.mjs';
 import { isOwn, script } from './leader_rounds.mjs';
 
 const every_ms = 500;
-const matches_max = 50; // other topics' names may contain that of the customers' topic
+// The limit of the partition search. Other topics' names may contain that of the customers' topic.
+const matches_max = 50;
 
 export class LeaderPlace {
   layout = 'of-list';

@@ -6,15 +6,16 @@ import { correct, notYet, outcome, solved, wrong } from './script.mjs';
  * @typedef {import('../cluster/customers.mjs').Tally} Tally
  * @typedef {object} Scene
  * @property {import('../cluster/customers.mjs').Customers} customers
- * @property {Tally} tally of the customers that were started last
+ * @property {Tally} tally The counts of the customers that were started last.
  * @property {number} stage
- * @property {string} [topic] of the customers that this round started
+ * @property {string} [topic] The topic of the customers that this round started.
  * @property {Record<string, string>} [expected]
  * @property {number} killed
  * @property {boolean} [isStopped]
- * @property {Tally} [atTakeover] the counts when the follower had become the leader
- * @property {import('../model/cluster.mjs').Partition} [partition] of the customers' topic
- * @property {number} [waiting] the most orders that waited while the broker was down
+ * @property {Tally} [atTakeover] The counts at the moment when the follower became the leader.
+ * @property {import('../model/cluster.mjs').Partition} [partition] The only partition of the
+ *   customers' topic.
+ * @property {number} [waiting] The most orders that waited while the broker was down.
  * @typedef {import('./script.mjs').Stage<Scene>} Stage
  * @typedef {ReturnType<typeof plans>[number]} Plan
  */
@@ -144,7 +145,8 @@ function resultOfCount({ tally: { lost, repeated, refused, acks, min_in_sync: le
   );
 }
 
-// The count of lost orders is right when the shop has read an order that was sent after the takeover.
+// Whether the shop has read an order that was sent after the takeover. Only then is the count of
+// lost orders right.
 /** @type {(scene: Scene) => boolean} */
 function hasSeenNewLeader({ tally, atTakeover }) {
   if (!atTakeover || sentOf(tally) < sentOf(atTakeover) + orders_to_watch) return false;
@@ -198,7 +200,7 @@ const interruption = ({ stage, topic, tally, isStopped }) =>
   (tally?.topic !== topic || (!isStopped && tally.state !== 'ordering')) &&
   t("This round's customers have stopped.");
 
-// Only the rounds set min.insync.replicas, so that tells their customers from the learner's own.
+// Whether the learner started these customers. Only the guided rounds set min.insync.replicas.
 /** @type {(tally: Tally | null) => boolean} */
 export const isOwn = (tally) => tally?.min_in_sync === 0;
 

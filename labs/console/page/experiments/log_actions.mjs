@@ -9,25 +9,29 @@ import { textOf } from '../model/log_cells.mjs';
  * @typedef {import('../model/log_cells.mjs').Log} Log
  * @typedef {import('./script.mjs').Notes} Notes
  * @typedef {import('./terminal.mjs').Shell} Shell
- * @typedef {{ key: string, value: string | null, hours?: number }} Written `hours` ago; null is a tombstone
+ * @typedef {{ key: string, value: string | null, hours?: number }} Written A record that was
+ *   written `hours` ago. A null value is a tombstone.
  * @typedef {{ positions: Record<number, number>, got: Written[], isCrashed?: boolean }} Consumer
- * @typedef {object} Planned what the page itself has done to the topics
- * @property {number} offsets taken by its records and markers, in all partitions
+ * @typedef {object} Planned What the page itself has done to the topics, so that other changes can
+ *   be detected.
+ * @property {number} offsets The number of offsets that the page's records and markers took, in all
+ *   partitions.
  * @property {number} shipments
  * @property {number} partitions
  * @property {Record<string, unknown>} config
- * @property {Record<string, Record<number, number>>} commits by group and partition
+ * @property {Record<string, Record<number, number>>} commits The offsets that the page committed,
+ *   by group and partition.
  * @property {boolean} [isTransactionOpen]
  * @typedef {object} Scene
  * @property {number} stage
- * @property {number} next the number that new topics get
+ * @property {number} next The number in the names of the next new topics.
  * @property {string} topic
  * @property {string} topic_id
- * @property {string} shipments the topic with the consumer's work, if the round has one
+ * @property {string} shipments The topic with the consumer's work, if the round has one.
  * @property {Log} log
  * @property {Log} shipped
  * @property {{ partition: number, offset: number }[]} sent
- * @property {Record<string, Consumer>} consumers by group, or by isolation level
+ * @property {Record<string, Consumer>} consumers The consumers, by group or by isolation level.
  * @property {Planned} planned
  * @property {(action: Action) => Promise<Notes | void>} perform
  * @typedef {{ terminal: (scene: Scene, shell: Shell) => string, act: (scene: Scene) => Promise<Notes | void> }} Action
@@ -52,7 +56,8 @@ const post = (topic, part, body) => patiently(() => send('POST', path('api', 'to
 /** @type {(topic: string) => Promise<Log>} */
 const logOf = (topic) => patiently(() => get(path('api', 'topics', topic, 'log')));
 
-// The topics of the previous round, unless somebody has replaced them with topics of their own.
+// Deletes the topics of the previous round, unless somebody has replaced them with topics of their
+// own.
 async function deleteOwnTopics() {
   for (const [name, id] of JSON.parse(sessionStorage.getItem('try-topics') ?? '[]')) {
     const address = path('api', 'topics', name);
@@ -169,7 +174,8 @@ const changed = ({ consumers }, name, changes) => ({
   consumers: { ...consumers, [name]: { positions: {}, got: [], .../** @type {{}} */ (consumers[name]), ...changes } },
 });
 
-// The first partition with unread records. Without a position or a commit, it is auto.offset.reset=earliest.
+// Returns the group's first partition with unread records. Without a position or a commit, reading
+// begins at the log's start, as with auto.offset.reset=earliest.
 /** @type {(scene: Scene, group: string) => { partition: number, from: number, count: number }} */
 export function unreadBy({ log, consumers }, group) {
   const all = log.partitions.map(({ index, start, end }) => {
@@ -188,7 +194,10 @@ async function fetched(topic, query) {
   return { got, to: ranges[0].to };
 }
 
-/** @type {(group: string, limit: number) => Action} it commits nothing */
+/**
+ * Reads at most `limit` records for the group, and commits nothing.
+ * @type {(group: string, limit: number) => Action}
+ */
 export const read = (group, limit) => ({
   terminal: (scene, { tool }) => {
     const { partition, from } = unreadBy(scene, group);
@@ -226,7 +235,10 @@ export const commitTo = (group, offsetsIn) => ({
 /** @type {(group: string) => Action} */
 export const commit = (group) => commitTo(group, ({ consumers }) => consumers[group]?.positions ?? {});
 
-/** @type {(group: string, offset: number) => Action} the consumer stops first */
+/**
+ * Stops the group's consumer, and commits `offset` for every partition.
+ * @type {(group: string, offset: number) => Action}
+ */
 export function rewind(group, offset) {
   const { terminal, act } = commitTo(group, ({ log }) =>
     Object.fromEntries(log.partitions.map(({ index }) => [index, offset])),
@@ -270,7 +282,7 @@ export function consume(group, reset = 'earliest') {
   };
 }
 
-/** @type {(group: string) => Action} the order that the consumer has read */
+/** @type {(group: string) => Action} Ships the order that the group's consumer has read. */
 export function ship(group) {
   const ordersIn = (/** @type {Scene} */ { consumers }) => consumers[group]?.got ?? [];
   return {
@@ -286,7 +298,10 @@ export const crash = (group) => ({
   act: async (scene) => changed(scene, group, { positions: {}, got: [], isCrashed: true }),
 });
 
-/** @type {(record: Written, commits: boolean) => Action} without a commit, the producer crashes */
+/**
+ * Writes a record in a transaction. Unless it `commits`, the producer then crashes.
+ * @type {(record: Written, commits: boolean) => Action}
+ */
 export const transact = ({ key, value }, commits) => ({
   terminal: ({ topic }, { python }) =>
     python(

@@ -11,10 +11,12 @@ import { notYet } from './script.mjs';
  * @typedef {import('./script.mjs').TaskState} TaskState
  * @typedef {object} Own
  * @property {string} heading
- * @property {boolean} [cleansUp] the page asks the broker to check retention and compaction all the time
- * @property {Action} playground creates the topic for the task, and for the learner's own ideas
- * @property {{ key: string, value: string }} typed what the fields have at first
- * @property {(typed: { key: string, value: string }) => [string, Action][]} buttons for that topic
+ * @property {boolean} [cleansUp] If true, the page keeps asking the broker to check retention and
+ *   compaction.
+ * @property {Action} playground Creates the topic for the task, and for the learner's own ideas.
+ * @property {{ key: string, value: string }} typed The initial text of the key and value fields.
+ * @property {(typed: { key: string, value: string }) => [string, Action][]} buttons Returns the
+ *   titles and actions of the buttons for the playground's topic.
  * @typedef {import('./script.mjs').Script<Scene> & Own} LogScript
  */
 
@@ -25,7 +27,8 @@ export const step = (words, button, action) => ({
   act: ({ perform }) => perform(action),
 });
 
-// The first stage of a round gives its first screen a picture.
+// A round's first stage, which creates the topic without a click, so that the first screen has a
+// picture.
 /** @type {(action: Action) => Stage} */
 export const preparing = (action) => ({
   ...step(t('The round gets a new topic.'), t('Create the topic'), action),
@@ -35,7 +38,10 @@ export const preparing = (action) => ({
 /** @type {(words: string, until: Stage['until']) => Stage} */
 export const waiting = (words, until) => ({ words: () => words, until });
 
-/** @type {(...pairs: string[]) => import('./log_actions.mjs').Written[]} from "key value", or "key value hours" */
+/**
+ * Parses records from strings of the form "key value" or "key value hours".
+ * @type {(...pairs: string[]) => import('./log_actions.mjs').Written[]}
+ */
 export const records = (...pairs) =>
   pairs.map((pair) => {
     const [key, value, hours] = pair.split(' ');
@@ -45,7 +51,8 @@ export const records = (...pairs) =>
 /** @type {(log: Log) => number} */
 const offsetsIn = ({ partitions }) => partitions.reduce((sum, { end }) => sum + end, 0);
 
-// A broker may report one of the round's own changes late, so only a change that the round never made counts.
+// Returns how something else has changed the round's topics, or false. A broker may report one of
+// the round's own changes late, so only a change that the round never made counts.
 /** @type {(scene: Scene) => string | false} */
 function interruption({ stage, topic, topic_id: id, log, shipments, shipped, planned }) {
   if (stage === 0) return false;
@@ -69,7 +76,8 @@ function interruption({ stage, topic, topic_id: id, log, shipments, shipped, pla
 export const onOneLog = (...rounds) => rounds.map((round) => ({ ...round, interruption }));
 
 /**
- * `check` runs only if the page has the task's topics, with all their records.
+ * Defines the final task. `check` runs only if the page has the task's topics, with all their
+ * records.
  * @type {(title: string, text: string, check: (scene: Scene) => TaskState) => LogScript['task']}
  */
 export const taskOnLog = (title, text, check) => ({

@@ -10,20 +10,21 @@ import { correct, notYet, outcome, solved, wrong } from './script.mjs';
  * @typedef {import('../model/quorum.mjs').Picture} Picture
  * @typedef {import('../model/quorum.mjs').Step} QuorumStep
  * @typedef {object} Notes
- * @property {number} leader when the round began
- * @property {number} epoch of that leader
- * @property {number} first one follower
- * @property {number} second the other follower
+ * @property {number} leader The leader when the round began.
+ * @property {number} epoch The epoch of that first leader.
+ * @property {number} first One of the two followers when the round began.
+ * @property {number} second The other follower.
  * @property {string} topic
- * @property {string | null} error of the request that creates the topic
+ * @property {string | null} error The error of the request that creates the topic.
  * @property {string} produced
  * @property {boolean} isStored
  * @property {boolean} exists
- * @property {number} [wanted] the node that the task asks for
- * @typedef {Notes & { stage: number, now: Picture, steps: QuorumStep[] }} Scene `steps` are those of this round
+ * @property {number} [wanted] The node that the final task asks to make the leader.
+ * @typedef {Notes & { stage: number, now: Picture, steps: QuorumStep[] }} Scene `steps` has only
+ *   the quorum's steps during this round.
  * @typedef {import('./script.mjs').Stage<Scene>} Stage
  * @typedef {import('./script.mjs').Round<Scene> & { focus: (scene: Scene) => QuorumStep | undefined }} Round
- *   `focus` is the step that decides the question
+ *   `focus` returns the quorum's step that decides the question.
  * @typedef {import('./script.mjs').Outcome} Outcome
  */
 
@@ -45,7 +46,7 @@ const create = async (node, topic, cut) => ({
   ...(await send('POST', '/api/quorum/topics', { node, broker: node, name: topic, cut })),
 });
 
-// Each node follows the leader, and has committed a record of its epoch.
+// Whether each node follows the leader, and has committed a record of its epoch.
 /** @type {(picture: Picture) => boolean} */
 function isSettled(picture) {
   const leader = leaderOf(picture);
@@ -84,7 +85,7 @@ const electing = () => t('The voters are electing a leader …');
 /** @type {(node: number) => string} */
 const waiting = (node) => t('Node {} is waiting for the leader …', node);
 
-// The round needs its first leader during that many stages.
+// Interrupts the round if a new leader is elected during its first `stages` stages.
 /** @type {(stages: number) => Round['interruption']} */
 const sameLeaderFor =
   (stages) =>

@@ -7,8 +7,10 @@ import { t } from '../labels.mjs';
  * @typedef {import('../cluster/cluster_state.mjs').ClusterState} ClusterState
  * @typedef {import('../model/node_states.mjs').NodeState} NodeState
  * @typedef {import('./guide.mjs').Step} Step
- * @typedef {{ name: 'kill' | 'cut' | 'heal' | 'revive' | 'restore', node?: number }} Order `restore` is for all nodes
- * @typedef {Record<number, string>} Conditions of the nodes that should not be running: dead or cut
+ * @typedef {{ name: 'kill' | 'cut' | 'heal' | 'revive' | 'restore', node?: number }} Order A
+ *   command for one node. Only `restore` is for all nodes.
+ * @typedef {Record<number, string>} Conditions The condition of each node that should not be
+ *   running: dead or cut.
  */
 
 /** @type {() => Record<string, { needs: string, button: string, folder: string }>} */
@@ -41,7 +43,8 @@ const startingAll = (state, words) =>
     : { words: `${words} ${t('Start all nodes.')}` };
 
 /**
- * Nothing if the experiment can run on this cluster.
+ * Returns the step that provides the layout, or undefined if the experiment can run on this
+ * cluster.
  * @type {(state: ClusterState, layout: string | undefined, beforeSwitch: () => void) => Step | undefined}
  */
 export function layoutStep(state, layout, beforeSwitch) {
@@ -79,7 +82,8 @@ export function conditionsAfter({ name, node = -1 }, expected) {
 /** @type {(state: ClusterState, order: Order) => NodeState[]} */
 const targetsOf = (state, { name, node }) => state.nodes.filter(({ id }) => name === 'restore' || id === node);
 
-// It does not matter who did it. The console sees a container start only when its node is ready.
+// Whether the nodes are in the state that the order asks for, whoever caused that. The console sees
+// a container's start only when its node is ready.
 /** @type {(state: ClusterState, order: Order) => boolean} */
 export function isDone(state, order) {
   const wanted = conditionsAfter(order, {});
@@ -115,7 +119,8 @@ export function differenceFrom(state, expected, order) {
 const needsHealing = (nodes, cluster) =>
   nodes.some(({ condition }) => condition === 'paused') || Boolean(cluster?.links.some(({ cut }) => cut));
 
-// A node is ready only when a majority runs, so the restarts go side by side.
+// Carries out an order. Dead nodes restart in parallel, because a node is ready only when a
+// majority runs.
 /** @type {(state: ClusterState, order: Order) => Promise<void>} */
 export async function perform(state, { name, node }) {
   if (name !== 'restore') {
@@ -129,7 +134,7 @@ export async function perform(state, { name, node }) {
 }
 
 /**
- * What to type in place of the order `restore`.
+ * Returns the shell command that restores all nodes.
  * @type {(state: ClusterState) => string}
  */
 export function restoringCommand({ app, nodes, cluster }) {
@@ -140,7 +145,8 @@ export function restoringCommand({ app, nodes, cluster }) {
     .join('; ');
 }
 
-// In the compose files, a node's host is the name of its container.
+// Whether the node seems to run in a container. In the compose files, a node's host is its
+// container's name.
 /** @type {(node: { host?: string }) => boolean} */
 export const isContainer = ({ host }) => /^(?!localhost$)[a-z][\w-]*$/i.test(host ?? '');
 
@@ -174,8 +180,9 @@ function restoringStep(state) {
 }
 
 /**
- * Nothing if the cluster can serve the round. An experiment without a layout plans no death, and any node may
- * lead its topic, so it needs all nodes of ./lab cluster or of a compose file.
+ * Returns the step for nodes that do not respond, or undefined if the cluster can serve the round.
+ * An experiment without a layout plans no death, and any node may lead its topic, so it needs all
+ * nodes of ./lab cluster or of a compose file.
  * @type {(state: ClusterState, layout?: string) => Step | undefined}
  */
 export function silenceStep(state, layout) {
@@ -193,7 +200,7 @@ export function silenceStep(state, layout) {
 }
 
 /**
- * Nothing if all nodes are ready for a round.
+ * Returns the step that prepares the nodes for a round, or undefined if all are ready.
  * @type {(state: ClusterState) => Step | undefined}
  */
 export function preparationStep(state) {

@@ -2,8 +2,9 @@
 
 /**
  * @typedef {{ text: string, why: string, correct: boolean }} Choice
- * @typedef {Record<string, any>} Notes what the stages of this round have noted
- * @typedef {{ facts: string, isAsPlanned: boolean }} Outcome a prediction is marked only if the round went as planned
+ * @typedef {Record<string, any>} Notes The values that the stages of this round have stored.
+ * @typedef {{ facts: string, isAsPlanned: boolean }} Outcome A round's result. The prediction is
+ *   marked as right or wrong only if the round went as planned.
  * @typedef {{ facts: string, isSolved: boolean }} TaskState
  */
 
@@ -11,15 +12,18 @@
  * A stage has one of `act`, `order`, `until` and `result`. A scene is the notes, with what the page observes now.
  * @template Scene
  * @typedef {object} Stage
- * @property {(scene: Scene) => string | false} [awaits] what has to happen first, until it has
+ * @property {(scene: Scene) => string | false} [awaits] Returns the text to show while the stage
+ *   must wait, and false once it can begin.
  * @property {(scene: Scene) => string} [words]
- * @property {(scene: Scene) => string} [button] of `act`
+ * @property {(scene: Scene) => string} [button] Returns the title of the button that runs `act`.
  * @property {(scene: Scene) => Promise<Notes | void>} [act]
- * @property {boolean} [isAutomatic] `act` needs no click, unless it has failed
- * @property {string} [during] the words while `act` runs
- * @property {(scene: Scene) => import('./requirements.mjs').Order | false} [order] ends when the node's state has changed
- * @property {(scene: Scene) => Notes | false} [until] ends when it returns notes
- * @property {(scene: Scene) => Outcome} [result] is shown beside the picture of this moment
+ * @property {boolean} [isAutomatic] If true, `act` runs without a click, unless it has failed.
+ * @property {string} [during] The text that is shown while `act` runs.
+ * @property {(scene: Scene) => import('./requirements.mjs').Order | false} [order] Returns a
+ *   command for a node. The stage ends when the node's state has changed.
+ * @property {(scene: Scene) => Notes | false} [until] The stage ends when this returns notes.
+ * @property {(scene: Scene) => Outcome} [result] Returns the result, which is shown beside the
+ *   picture of this moment.
  */
 
 /**
@@ -27,24 +31,28 @@
  * @template Scene
  * @typedef {object} Round
  * @property {string} title
- * @property {string} [intro] explains the first picture
+ * @property {string} [intro] A text that explains the round's first picture.
  * @property {string} question
  * @property {Choice[]} choices
  * @property {Stage<Scene>[]} stages
- * @property {number} [setup] so many of the stages come before the question
- * @property {(scene: Scene) => Notes | false} [watch] notes what no single stage sees
- * @property {(scene: Scene) => string | false} [interruption] why the round cannot go on, apart from the nodes
+ * @property {number} [setup] The number of stages that run before the question is asked.
+ * @property {(scene: Scene) => Notes | false} [watch] Runs during every stage, and returns notes
+ *   that no single stage could take.
+ * @property {(scene: Scene) => string | false} [interruption] Returns why the round cannot go on.
+ *   The guide checks the nodes itself.
  */
 
 /**
  * @template Scene
  * @typedef {object} Script
  * @property {string} id
- * @property {string} [layout] without one, any cluster will do
+ * @property {string} [layout] The layout of brokers that the experiment needs. Without one, any
+ *   cluster will do.
  * @property {string} title
  * @property {string} intro
- * @property {import('./terms.mjs').Terms} [terms] come before the first round
- * @property {Stage<Scene>} [opening] an `until` that each round passes first
+ * @property {import('./terms.mjs').Terms} [terms] The terms that are explained before the first
+ *   round.
+ * @property {Stage<Scene>} [opening] A stage with `until` that each round must pass first.
  * @property {Round<Scene>[]} rounds
  * @property {string[]} rules
  * @property {{ title: (scene: Scene) => string, text: string, check: (scene: Scene) => TaskState }} task

@@ -5,15 +5,16 @@ import { h } from '../view.mjs';
 import { isContainer } from './requirements.mjs';
 
 /**
- * @typedef {object} Shell words the commands
+ * @typedef {object} Shell Builds the command lines for a Kafka tool or a Python snippet.
  * @property {(name: string, topic: string, ...options: unknown[]) => string} tool
  * @property {(...lines: string[]) => string} python
  * @typedef {{ text: string, isInDocker: boolean, needsPython: boolean }} Command
  */
 
 /**
- * Nothing if the action sends no request, or if the reader could not type the command. Without ./lab, the tools
- * are in a broker's container, which has no Python.
+ * Returns the terminal command for an action, or undefined if the action sends no request, or if
+ * the reader could not type the command. Without ./lab, the tools are in a broker's container,
+ * which has no Python.
  * @type {(state: import('../cluster/cluster_state.mjs').ClusterState, write: (shell: Shell) => string) => Command | undefined}
  */
 export function commandFor(state, write) {

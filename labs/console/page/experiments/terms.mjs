@@ -3,16 +3,16 @@ import { withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
 
 /**
- * @typedef {object} Box a node or a client
+ * @typedef {object} Box A node or a client in the drawing.
  * @property {string} name
  * @property {string} [role]
  * @property {boolean} [leads]
  * @property {string[]} [log]
- * @property {number} [committed] so many records of the log are committed
- * @property {number[]} marks the numbers of its terms
+ * @property {number} [committed] The number of committed records in `log`.
+ * @property {number[]} marks The numbers of the terms that refer to this box.
  * @typedef {{ words: string, marks: number[] }} Arrow
  * @typedef {{ caption: string, drawing: (Box | Arrow)[], definitions: [string, string][] }} Terms
- *   the drawing goes from top to bottom
+ *   The items of `drawing` are listed from top to bottom.
  */
 
 /** @type {(marks: number[]) => unknown} */

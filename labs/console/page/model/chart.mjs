@@ -10,7 +10,7 @@ import { number } from './text.mjs';
  */
 
 /**
- * The least of 1, 2, 5, 10, 20, ... that is not below any value.
+ * Returns the top of the axis: the least of 1, 2, 5, 10, 20, ... that is not below any value.
  * @param {Values} values
  */
 export function ceilingOf(values) {
@@ -20,8 +20,8 @@ export function ceilingOf(values) {
 }
 
 /**
- * Runs of [from, to, value] without a gap. A rate holds since the reading before; a level until the
- * next one.
+ * Splits the values into runs of [from, to, value] without a gap. A rate covers the time since the
+ * previous reading, and a level the time until the next one.
  * @param {Readings} readings
  * @param {Values} values
  * @param {boolean} [isRate]

@@ -1,4 +1,4 @@
-// What an answer of /api/cluster means, in the words of the page. Pure.
+// What a response of /api/cluster means, in the words of the page. Pure.
 import { plural, t } from '../labels.mjs';
 import { number } from './text.mjs';
 
@@ -8,8 +8,8 @@ import { number } from './text.mjs';
  * @property {string} [host]
  * @property {number} [port]
  * @property {string | null} [rack]
- * @property {string} [state] running, killed, paused or cut; an absent node has none
- * @property {string} [roles] of a node of ./lab cluster
+ * @property {string} [state] One of running, killed, paused and cut. An absent node has no state.
+ * @property {string} [roles] The node's process.roles. Only nodes of ./lab cluster have it.
  * @property {boolean} answers
  * @property {boolean} fenced
  * @property {string | null} problem
@@ -17,7 +17,7 @@ import { number } from './text.mjs';
  * @property {number} leads
  * @property {number} out_of_sync
  * @property {number} lag
- * @property {object} without_internal the last four again
+ * @property {object} without_internal The four counts above, without internal topics.
  *
  * @typedef {Broker & { is: string, word: string }} ClusterNode
  * @typedef {{ id: number, log_end_offset?: number, lag?: number | null, fetched_ms_ago?: number | null,
@@ -39,11 +39,12 @@ import { number } from './text.mjs';
 /** @type {(count: number) => string} */
 export const partitionsOf = (count) => plural('{} partition', '{} partitions', count);
 
-const remembered_ms = 30_000; // a new leader is called new so long
-const moving_ms = 2000; // a replica that grew so lately is catching up
+const remembered_ms = 30_000; // A leader is labeled as new for this long after its election.
+const moving_ms = 2000; // A replica that has grown within this time counts as catching up.
 
 /**
- * is: 'up'; 'apart' if it runs but takes no part, or may only be slow; 'down'.
+ * Returns a node's condition and its label. `is` is 'up', 'down', or 'apart' if the node runs but
+ * takes no part, or may only be slow.
  * @param {Broker} broker
  */
 function conditionOf({ state, roles, answers, fenced, problem }) {
@@ -75,7 +76,8 @@ function votersOf({ quorum, last_quorum: last, commands, brokers }) {
 }
 
 /**
- * A leader's last answer outlives it by a moment, so one that is known to be dead or paused is none.
+ * Describes the quorum. A leader's last response outlives it by a moment, so a node that is known
+ * to be dead or paused does not count as the leader.
  * @param {Cluster} cluster
  * @param {ClusterNode[]} nodes
  * @returns {Quorum}
@@ -146,7 +148,7 @@ export function losesQuorum(cluster, { node, other }) {
 const frozen = () => t('Without an active controller, leaders and in-sync replicas cannot change.');
 
 /**
- * How many running voters the best-connected one reaches, with itself.
+ * Returns how many running voters the best-connected one reaches, including itself.
  * @param {Cluster} cluster
  * @param {Voter[]} voters
  */
@@ -161,7 +163,8 @@ const largestGroup = (cluster, voters) =>
 const isCut = ({ links }, a, b) =>
   links.some(({ from, to, cut }) => cut && from === Math.min(a, b) && to === Math.max(a, b));
 
-// Without a leader, an internal partition stops its groups, so that is always said.
+// Summarizes the partitions' health. An internal partition without a leader is always mentioned,
+// because it stops its groups.
 /** @type {(cluster: Cluster, nodes: ClusterNode[], hasInternal: boolean) => { text: string, isBad?: boolean }} */
 export function healthOf({ cluster_id: id, partitions }, nodes, hasInternal) {
   if (!id) return { isBad: true, text: t('✕ No broker responds') };
@@ -184,7 +187,7 @@ export function healthOf({ cluster_id: id, partitions }, nodes, hasInternal) {
   return { isBad: true, text: `! ${partitionsOf(all)}; ${named}` };
 }
 
-// What changed in the shown partitions from one answer to the next.
+// What changed in the shown partitions from one response to the next.
 export class Changes {
   /** @type {Map<string, { leader: number, replicas: Replica[], grewAt: Map<number, number>, electedAt: number }>} */
   known = new Map();
@@ -235,7 +238,8 @@ export class Changes {
 export const placeOf = ({ topic, index }) => `${topic}[${index}]`;
 
 /**
- * { kind, role, detail }: kind is leads, follows, joins, behind or silent.
+ * Describes a replica as { kind, role, detail }, where kind is leads, follows, joins, behind or
+ * silent.
  * @param {Partition} partition
  * @param {Replica} replica
  * @param {ClusterNode} node
@@ -276,7 +280,7 @@ export function replicaOf(partition, replica, node, changes) {
 }
 
 /**
- * What a producer or a consumer of the partition notices.
+ * Lists the partition's problems that a producer or a consumer notices.
  * @param {Partition} partition
  */
 export function problemsOf({ leader, replicas, min_in_sync: least, high_watermark: committed }) {
@@ -293,7 +297,7 @@ export function problemsOf({ leader, replicas, min_in_sync: least, high_watermar
 }
 
 /**
- * The reassignment that goes on, in words.
+ * Describes the partition's reassignment in progress, or returns an empty string.
  * @param {Partition} partition
  */
 export function moveOf({ replicas }) {

@@ -1,7 +1,7 @@
 // The response of /api/experiment, arranged by group and partition. Pure.
 
 /**
- * @typedef {{ from: number, to: number }} Range of offsets; `to` is exclusive
+ * @typedef {{ from: number, to: number }} Range A range of offsets. `to` is exclusive.
  * @typedef {{ name: string, group: string, state: string, slow: boolean, assigned_ms: number, exited_ms: number,
  *             processed: (Range & { partition: number })[], problem: string }} Consumer
  * @typedef {{ topic: string, partition: number, committed: number | null, member: string | null }} Offset
@@ -81,7 +81,7 @@ export function groupOf(run, name) {
     partitions,
     consumers,
     repeated: lengthOf(partitions.flatMap(({ repeated }) => repeated)),
-    // No rebalance is running or due.
+    // The group is settled if no rebalance is running or due.
     isSettled:
       described.state === 'Stable' && consumers.every(({ state, isMember }) => isMember === (state === 'running')),
   };

@@ -2,9 +2,13 @@
 // are shown together never share one. If there are more keys than colors, only those that occur twice or
 // that a text is about get one.
 
-const hues = [155, 70, 320, 245, 0, 200, 285, 115, 35]; // neighbors in this list differ most
+// The hues are ordered so that neighbors differ most.
+const hues = [155, 70, 320, 245, 0, 200, 285, 115, 35];
 
-/** @type {Map<string, Map<string, number>>} for each picture, the hues of the keys that it has shown last */
+/**
+ * For each picture, the hues of the keys that it showed last.
+ * @type {Map<string, Map<string, number>>}
+ */
 const pictures = new Map();
 
 /** @type {(picture: string, keys: string[], subjects: string[]) => Map<string, number>} */

@@ -12,9 +12,9 @@ import { isBinary, shortHex } from './preview.mjs';
  * @property {number | null} producer_id
  * @property {boolean} transactional
  * @property {boolean} aborted
- * @property {string} [marker] commit, abort or control
+ * @property {string} [marker] The kind of a control record: commit, abort or control.
  * @typedef {LogRecord & { segment?: number, removed?: 'deleted' | 'compacted', isSubject?: boolean,
- *           isMissing?: boolean }} Cell a subject is a record that the text beside the picture is about
+ *           isMissing?: boolean }} Cell `isSubject` marks a record that the text beside the picture is about.
  * @typedef {object} Partition
  * @property {number} index
  * @property {number} leader
@@ -23,11 +23,12 @@ import { isBinary, shortHex } from './preview.mjs';
  * @property {number} start
  * @property {number} stable
  * @property {number} end
- * @property {LogRecord[]} [records] all from the offset `from` on; only some partitions have them
+ * @property {LogRecord[]} [records] All records from the offset `from` on. Only some partitions
+ *   have them.
  * @property {number} [from]
- * @property {number[]} [segments] their base offsets, if a recording has them
+ * @property {number[]} [segments] The segments' base offsets, if a recording has them.
  * @property {Cell[]} [cells]
- * @typedef {object} Log the response of /api/topics/NAME/log
+ * @typedef {object} Log The response of /api/topics/NAME/log.
  * @property {string} name
  * @property {string} topic_id
  * @property {Record<string, string>} [config]

@@ -8,17 +8,19 @@
  * @typedef {import('./quorum.mjs').Picture} Picture
  * @typedef {object} NodeState
  * @property {number} id
- * @property {string} condition dead, paused, cut or offline; empty if nothing is known to keep it from working
- * @property {boolean} isReady it responds, and takes part
+ * @property {string} condition One of dead, paused, cut and offline, or empty if the node has no
+ *   known problem.
+ * @property {boolean} isReady Whether the node responds and takes part in the cluster.
  * @property {boolean} isBroker
  * @property {boolean} isVoter
  * @property {string} [host]
  * @property {number} [port]
  * @typedef {{ isTotal: boolean, nodes: NodeState[], links: import('./cluster.mjs').Link[] }} Outage
- *   `links` has the cuts that cut no node off
+ *   `links` has the cut links between nodes that are not cut off entirely.
  */
 
-const fetch_ms_max = 5000; // a voter that runs fetches twice a second
+// A voter that has not fetched for this long is not ready. A running one fetches twice a second.
+const fetch_ms_max = 5000;
 
 /** @type {Record<string, string>} */
 const conditions = { killed: 'dead', paused: 'paused', cut: 'cut' };
@@ -60,14 +62,15 @@ const localStates = ({ brokers }) =>
   }));
 
 /**
- * `isUnreachable`: no broker has responded since that response.
+ * Returns the nodes' states. `isUnreachable` means that no broker has responded since `cluster` was
+ * received.
  * @type {(cluster: Cluster, isUnreachable: boolean) => NodeState[]}
  */
 export const statesOf = (cluster, isUnreachable) =>
   (cluster.commands ? localStates(cluster) : describedStates(cluster, isUnreachable)).sort((a, b) => a.id - b.id);
 
 /**
- * What keeps the cluster from being whole; nothing if it is.
+ * Returns the nodes and links that are down, or undefined if there are none.
  * @type {(all: NodeState[], cluster: Cluster | undefined, isUnreachable: boolean) => Outage | undefined}
  */
 export function outageOf(all, cluster, isUnreachable) {
@@ -94,7 +97,8 @@ export function layoutOf(nodes, bootstrapCount) {
 }
 
 /**
- * A recording has only what ./lab cluster did to a node, and ends without a word when the node is killed otherwise.
+ * Adds the nodes' current conditions to a picture. A recording has only what ./lab cluster did to a
+ * node, and simply ends if the node is killed in another way.
  * @type {(picture: Picture, nodes: NodeState[], links: import('./cluster.mjs').Link[]) => Picture}
  */
 export const withConditions = (picture, nodes, links) => ({

@@ -8,14 +8,15 @@ import { span } from './text.mjs';
  *             state: string }} Span
  * @typedef {object} Member
  * @property {number} id
- * @property {string} role empty if it is unknown
+ * @property {string} role The node's role in the quorum, or empty if it is unknown.
  * @property {number | null} epoch
  * @property {number} leader
  * @property {number} vote
  * @property {number[]} granted
  * @property {string} condition
  * @property {number[]} cut_from
- * @property {number | null} recorded_us null if the node has not recorded its log yet
+ * @property {number | null} recorded_us When the node last recorded its log, or null if it has not
+ *   yet.
  * @property {number} log_end
  * @property {number} high_watermark
  * @property {Span[]} log
@@ -25,7 +26,8 @@ import { span } from './text.mjs';
  * @typedef {{ now: Picture | null, steps: Step[], clock_us?: number }} Timeline
  */
 
-const silent_us = 5_000_000; // a node that takes part records something every 3 s at least
+// A node counts as silent after this time. A working one records something at least every 3 s.
+const silent_us = 5_000_000;
 
 /** @type {(id: number, known?: Partial<Member>) => Member} */
 export const unrecorded = (id, known) => ({
@@ -67,7 +69,7 @@ export function describedPicture({ quorum: told }, { leader, voters }) {
 }
 
 /**
- * The picture with a row for each of these nodes, too.
+ * Returns the picture with a row for every voter and for each node in `ids`.
  * @type {(picture: Picture, ids: number[]) => Picture}
  */
 export function withNodes(picture, ids) {
@@ -82,7 +84,8 @@ export const listed = (ids) =>
 /** @type {(picture: Picture) => number} */
 export const majorityOf = ({ voters }) => Math.floor(voters.length / 2) + 1;
 
-// Of a node that this console has not killed itself, it sees only that the recording has stopped.
+// Whether the node is dead. Unless this console killed it, the only sign is that its recording has
+// stopped.
 /** @type {(node: Member, picture: Picture) => boolean} */
 export const isGone = ({ condition, recorded_us: recorded }, { time_us: now }) =>
   condition ? ['dead', 'offline'].includes(condition) : recorded !== null && now - recorded > silent_us;
@@ -124,7 +127,7 @@ export function titleOf(node, picture) {
   return epoch === null ? title : `${title} · ${t('epoch {}', epoch)}`;
 }
 
-// What keeps the node from taking part.
+// Returns a label for what keeps the node from taking part, or an empty string.
 /** @type {(node: Member, picture: Picture) => string} */
 export function troubleOf({ condition, cut_from: cuts, recorded_us: recorded }, { nodes, time_us: now }) {
   if (condition) return `${condition === 'paused' ? '‖' : '✕'} ${termOf(condition)}`;
@@ -167,8 +170,9 @@ export const leaderOf = (picture) =>
   );
 
 /**
- * Where the last election with a winner began: at the action before it, or else at its first request.
- * @type {(steps: Step[]) => number} -1 if there was none
+ * Returns the index at which the last election with a winner began: at the action before it, or
+ * else at its first request.
+ * @type {(steps: Step[]) => number} The result is -1 if there was no such election.
  */
 export function lastElectionIn(steps) {
   const won = steps.findLastIndex(({ kind }) => kind === 'lead');

@@ -11,8 +11,9 @@ import { wordsOf } from './quorum.mjs';
 const gap_width = 24;
 const width_min = 84;
 const width_max = 170;
-const open_width = 132; // for "✕ never committed", and for how many voters have the record
-const misses_max = 3; // columns that do not fit, before the search for a narrower one ends
+// This width fits "✕ never committed", or the count of the voters that have the record.
+const open_width = 132;
+const misses_max = 3; // The search for a column that still fits ends after this many that do not.
 const letter_width = 7.2;
 
 /** @type {(part: Span) => boolean} */
@@ -24,7 +25,8 @@ function widthOf(part) {
   return Math.min(Math.max(wordsOf(part).length * letter_width + 20, least), width_max);
 }
 
-// How much a reader needs the column, counted in columns of distance from the end of the logs.
+// Rates how much a reader needs the column. One point outweighs one column of distance from the end
+// of the logs.
 /** @type {(picture: Picture, from: number, to: number) => number} */
 function importanceOf({ nodes }, from, to) {
   const starting = nodes.flatMap(({ log }) => log.filter((part) => part.from === from));

@@ -8,10 +8,11 @@ import { isInternal } from './text.mjs';
  * @typedef {{ topic: string, partition: number, offset: number, frame: number, value: string }} FoundRecord
  * @typedef {{ outcome: string, records: FoundRecord[], linked: Record<string, (string | number)[]> }} Finding
  * @typedef {{ from: number, to: number, base?: number, frame?: number, who?: string, records?: any[][] }} Segment
- * @typedef {{ records: FoundRecord[], frames: number[], isRecognized?: boolean }} Subject what a sentence is about:
- *          these records, or without any, those that the frames wrote. `isRecognized`: the broker recognized their retry
- * @typedef {object} Row one replica of a partition
- * @property {any} partition see state.mjs
+ * @typedef {{ records: FoundRecord[], frames: number[], isRecognized?: boolean }} Subject What a
+ *   verdict's sentence is about: `records` or, if there are none, the records that `frames` wrote.
+ *   `isRecognized` means that the broker recognized their retry.
+ * @typedef {object} Row One replica of a partition.
+ * @property {any} partition The partition as state.mjs describes it.
  * @property {number} node
  * @property {{ start: number, end: number, highWatermark: number, segments: Segment[] }} log
  * @property {(Cell & { who?: string })[]} cells
@@ -26,7 +27,8 @@ export const deathIn = (beat) => beat?.steps.find(({ icon }) => icon === 'dead')
 /** @type {(state: any) => boolean} */
 export const hasTopics = (state) => [...state.partitions.values()].some(({ topic }) => !isInternal(topic));
 
-// The first beat that shows what the request did: its records in the log, or the generation after a JoinGroup.
+// Returns the first beat (a moment of the replay) that shows what the request did: its records in
+// the log, or the generation after a JoinGroup.
 /** @type {(run: any, beat: any, frame: number, records: FoundRecord[]) => any} */
 function withOutcome(run, beat, frame, records) {
   const later = run.beats().slice(beat?.index);
@@ -44,8 +46,9 @@ function withOutcome(run, beat, frame, records) {
 }
 
 /**
- * The beat that decided a failure: that of the request which shows it, or of a later fault that exposed it.
- * Undefined if only the end of the run shows it, as for a record that never came, or if no topic existed yet.
+ * Returns the beat (a moment of the replay) that decided a failure: that of the request which shows
+ * it, or of a later fault that exposed it. Undefined if only the end of the run shows it, as for a
+ * record that never came, or if no topic existed yet.
  * @type {(run: any, finding?: Finding) => any}
  */
 export function decidingBeat(run, finding) {
@@ -111,7 +114,8 @@ export const cellOf = (offset, key, value) => ({
 });
 
 /**
- * A record that is missing has no offset. Its value marks the input that it should have come from.
+ * Whether the cell is one of the subject's records. A record that is missing has no offset. Its
+ * value marks the input that it should have come from.
  * @type {(subject: Subject, partition: any, segment: Segment, cell: Cell) => boolean}
  */
 function isAbout({ records, frames }, { topic, index }, { frame = 0 }, { offset, value }) {
@@ -147,7 +151,8 @@ const cellsIn = (state, partition, log, subject) =>
   });
 
 /**
- * `pictured`: the partitions that another picture shows.
+ * Returns a row for each replica, except for the partitions in `pictured`, which another picture
+ * shows.
  * @type {(state: any, subject: Subject, pictured: Set<string>) => Row[]}
  */
 export function rowsOf(state, subject, pictured) {

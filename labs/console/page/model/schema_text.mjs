@@ -2,7 +2,9 @@
 
 /** @typedef {{ change: ' ' | '+' | '-', text: string }} Line */
 
-const cells_max = 4_000_000; // beyond it, the changed middle counts as replaced
+// If the comparison's table would be larger, all lines after the common beginning count as
+// replaced.
+const cells_max = 4_000_000;
 
 // The registry stores JSON in one line. Avro gets a line for each field, JSON Schema for each key.
 // It is not parsed, which would round a long number.
@@ -12,7 +14,7 @@ export function linesOf({ type, text }) {
   const tokens = text.match(/"(?:[^"\\]|\\.)*"|[^"\s]/g) ?? [];
   const lines = [''];
   /** @type {boolean[]} */
-  const open = []; // whether each bracket's items have their own lines
+  const open = []; // For each open bracket, whether its items get their own lines.
   let depth = 0;
   const newLine = () => lines.push('  '.repeat(Math.min(depth, 20)));
   tokens.forEach((token, at) => {
@@ -30,7 +32,7 @@ export function linesOf({ type, text }) {
   return lines.map((line) => line.trimEnd());
 }
 
-// By their longest common subsequence. A comma at a line's end is no difference.
+// Compares the lines by their longest common subsequence. A comma at a line's end is no difference.
 /** @type {(before: string[], after: string[]) => Line[]} */
 export function differences(before, after) {
   const [was, is] = [before, after].map((lines) => lines.map((line) => line.replace(/,$/, '')));

@@ -20,7 +20,8 @@ const tall = 56;
 const foot = 18;
 const minute_ms = 60_000;
 
-// lines: [field, name, class]. The second line is dashed, so color is not needed to tell them apart.
+// Each entry of `lines` is [field, name, CSS class]. The second line is dashed, so color is not
+// needed to tell them apart.
 export const clusterChart = () => ({
   address: '/api/charts/cluster',
   title: t('Under-replicated partitions'),
@@ -68,7 +69,7 @@ export class Chart {
 
   /**
    * @param {App} app
-   * @param {() => Plan} planOf in the reader's language
+   * @param {() => Plan} planOf Returns the chart's plan in the reader's language.
    */
   constructor(app, planOf) {
     this.app = app;
@@ -85,7 +86,8 @@ export class Chart {
     this.refresh.stop();
   }
 
-  // A failure is told here: the page's own error matters more.
+  // Loads the readings. An error is shown in the chart only, so that it does not hide the page's
+  // own error.
   async load() {
     try {
       this.data = await get(this.plan.address);
@@ -149,7 +151,7 @@ export class Chart {
   drawing(data, width) {
     const { lines, isRate, title } = this.plan;
     const { now_ms: now, span_ms: span, series, times } = data;
-    // A young console has little to show: the axis grows with it.
+    // The time axis starts at two minutes, and grows as the console collects readings.
     const minutes = [2, 5].find((each) => now - (times[0] ?? now) <= each * minute_ms) ?? span / minute_ms;
     const ceiling = ceilingOf(Object.values(series).flat());
     /** @param {number} time */

@@ -28,11 +28,11 @@ export class GroupReset {
   choice = { to: 'earliest', topic: '', time: '' };
   /** @type {Plan | undefined} */
   plan;
-  resetCount = 0; // partitions of the last reset
+  resetCount = 0; // The number of partitions that the last reset changed.
 
   /**
    * @param {import('../place.mjs').App} app
-   * @param {string} id the group's
+   * @param {string} id The group's id.
    * @param {() => Promise<void>} onReset
    */
   constructor(app, id, onReset) {
@@ -73,7 +73,8 @@ export class GroupReset {
   /** @param {Group} group */
   view({ members, offsets }) {
     if (members.length > 0) {
-      this.plan = undefined; // the members move the offsets that it was computed from
+      // Discard the preview, because the members move the offsets that it was computed from.
+      this.plan = undefined;
       return h('p', { class: 'soft after' }, t('To reset an offset, stop the members first.'));
     }
     return (

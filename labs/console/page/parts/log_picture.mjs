@@ -11,24 +11,29 @@ import { h, measured, sizeOf } from '../view.mjs';
  * @typedef {import('../model/log_cells.mjs').Partition} Partition
  * @typedef {import('../model/log_cells.mjs').Cell} Cell
  * @typedef {{ offset: number, sign: string, words: string }} Mark
- * @typedef {{ offset: number, folded: number }} Fold so many offsets from this one on have no cell;
- *          Infinity if their number is unknown
+ * @typedef {{ offset: number, folded: number }} Fold Stands for `folded` offsets without a cell,
+ *   from `offset` on. It is Infinity if their number is unknown.
  * @typedef {Cell | Fold} Column
  * @typedef {{ name: string, lines: (string | false)[], problem: string }} Label
  * @typedef {object} Options
- * @property {number} cellWidth the least, in pixels
- * @property {number} [chosen] only this partition has a row
- * @property {(partition: number | null) => string} [link] chooses a partition, or all
- * @property {boolean} [hasLabels] false leaves out the word "partition" if there is only one
- * @property {boolean} [hasSegments] also while there is only one
- * @property {(cell: Cell) => string} [remark] on a record that needs no other word
+ * @property {number} cellWidth The minimum width of a cell, in pixels.
+ * @property {number} [chosen] If set, only this partition is drawn.
+ * @property {(partition: number | null) => string} [link] Returns the address that shows one
+ *   partition, or all for null.
+ * @property {boolean} [hasLabels] If false, the word "partition" is left out when there is only
+ *   one.
+ * @property {boolean} [hasSegments] If true, segments are drawn even while there is only one.
+ * @property {(cell: Cell) => string} [remark] Returns a remark for a record that has no other
+ *   label.
  * @property {(partition: number) => Mark[]} [marks]
- * @property {(partition: number) => Label} [label] in place of the partition's number and state
+ * @property {(partition: number) => Label} [label] Returns a label that replaces the partition's
+ *   number and state.
  * @property {number} [rowsMax]
- * @typedef {Options & { hues: Map<string, number>, room: number }} RowOptions so many cells fit into a row
+ * @typedef {Options & { hues: Map<string, number>, room: number }} RowOptions `room` is the number
+ *   of cells that fit into a row.
  */
 
-const rows_max = 6; // as many as have records in the response
+const rows_max = 6; // The server sends records for only this many partitions.
 const links_max = 100;
 const groups_max = 3;
 const label_width = 112;
@@ -41,7 +46,8 @@ const keyOf = (cell) => (cell.marker ? '' : textOf(cell.key));
 const isCell = (column) => !('folded' in column);
 
 /**
- * The first column is always a fold, which may be empty.
+ * Adds a fold for each range of offsets without cells. The first column is always a fold, which may
+ * be empty.
  * @type {(partition: Partition, cells: Cell[]) => Column[]}
  */
 function withFolds({ start, from = start, end, cells: all = [] }, cells) {
@@ -58,7 +64,8 @@ function withFolds({ start, from = start, end, cells: all = [] }, cells) {
 }
 
 /**
- * As many cells as fit: the subjects and their neighbors, or without a subject the newest cells.
+ * Chooses as many cells as fit: the subjects and their neighbors, or without a subject the newest
+ * cells.
  * @type {(partition: Partition, width: number, cellWidth: number) => Column[]}
  */
 function columnsOf(partition, width, cellWidth) {
@@ -82,7 +89,10 @@ function columnsOf(partition, width, cellWidth) {
   }
 }
 
-/** @type {(log: Log, partition: Partition, cell: Cell) => [string, string] | undefined} its class, and its word */
+/**
+ * Returns a special cell's CSS class and label, or undefined for an ordinary record.
+ * @type {(log: Log, partition: Partition, cell: Cell) => [string, string] | undefined}
+ */
 function kindOf(log, partition, cell) {
   if (cell.removed) return ['removed', cell.removed === 'deleted' ? t('deleted') : t('compacted')];
   if (cell.marker) return ['marker', t('marker')];

@@ -6,12 +6,13 @@ import { h } from '../view.mjs';
  * @typedef {{ text: string, why?: string, correct?: boolean }} Choice
  * @typedef {object} Question
  * @property {string} id
- * @property {string} kind "predict" or "explain"
+ * @property {string} kind Either "predict" or "explain".
  * @property {string} text
  * @property {Choice[]} choices
  * @property {number | null} chosen
- * @property {boolean} revealed until then, the choice can be changed
- * @property {boolean} [isSending] the choice is on its way to the server
+ * @property {boolean} revealed Whether the correct answer is shown. Until then, the choice can be
+ *   changed.
+ * @property {boolean} [isSending] True while the choice is on its way to the server.
  * @typedef {{ choose: (index: number) => void, retry?: () => void, evidence?: unknown }} Actions
  */
 

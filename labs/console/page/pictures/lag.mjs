@@ -11,7 +11,8 @@ import { latest, past } from './scene.mjs';
  *             groups: { group: string, partitions: { partition: number, lag: Point[] }[] }[] }} Lag
  */
 
-const labels_width = 190; // of both sides, as in pictures.css
+// The total width of the labels on both sides. It must match pictures.css.
+const labels_width = 190;
 const height = 38;
 
 /** @type {(time: number, scene: Scene) => number} */

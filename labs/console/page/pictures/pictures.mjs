@@ -68,7 +68,7 @@ export function pictures(player, frames, width) {
 }
 
 /**
- * The partitions whose records a picture shows, so that they need no rail.
+ * Returns the partitions whose records a picture shows, so that they are not drawn a second time.
  * @type {(run: Run) => Set<string>}
  */
 export const picturedIn = (run) =>

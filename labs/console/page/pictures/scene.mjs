@@ -7,14 +7,15 @@ import { h } from '../view.mjs';
  * @typedef {{ name: string, short: string }} Actor
  *
  * @typedef {object} Scene
- * @property {number} time of the cursor
- * @property {number} width in px
- * @property {Set<number>} frames of the requests at the cursor
- * @property {string[]} quoted the keys and values that the selected rule's failure names
+ * @property {number} time The time at the cursor.
+ * @property {number} width The picture's width in pixels.
+ * @property {Set<number>} frames The frame numbers of the requests at the cursor.
+ * @property {string[]} quoted The keys and values that the selected rule's failure names.
  * @property {(frame: number) => Actor | undefined} sender
- * @property {(frame: number) => void} go moves the cursor
- * @property {(time: number) => number} place on the time axis, from 0 to 1
- * @property {(place: number) => void} seek moves the cursor
+ * @property {(frame: number) => void} go Moves the cursor to a request.
+ * @property {(time: number) => number} place Returns a time's position on the time axis, from 0 to
+ *   1.
+ * @property {(place: number) => void} seek Moves the cursor to a position on the time axis.
  * @property {(time: number) => string} when
  */
 

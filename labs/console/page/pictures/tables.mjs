@@ -11,12 +11,13 @@ import { classes, isQuoted, past, valueText } from './scene.mjs';
  * @typedef {{ name: string, is_topic: boolean, columns: string[], rows: Row[] }} Table
  */
 
-const letters_max = 24; // of a column
+const letters_max = 24; // The maximum width of a column, in characters.
 const rows_max = 500;
 
 /** @type {(picture: { tables: Table[] }, scene: Scene) => unknown} */
 export function tables(picture, scene) {
-  // Tables have only a value's id in common. A verdict also quotes words that are not data.
+  // Only a value's first word, its id, is the same in all tables. Quoted words that match no row
+  // are dropped, because they are not data.
   const ids = scene.quoted.map((words) => words.split(' ')[0]);
   const quoted = ids.filter((words) =>
     picture.tables.some(({ rows }) => rows.some(({ values }) => isQuoted(values, { ...scene, quoted: [words] }))),
@@ -31,7 +32,8 @@ function table({ name, is_topic: isTopic, columns, rows }, scene) {
   const newest = present.at(-1);
   const shown = present.slice(-rows_max).sort((a, b) => a.place - b.place);
   const focus = shown.findIndex((row) => row === (named ?? newest));
-  // From the rows of the whole run, so that nothing moves with the cursor.
+  // The widths come from the rows of the whole run, so that the columns do not move with the
+  // cursor.
   const widths = columns.map(
     (column, at) =>
       1.5 +
@@ -92,7 +94,7 @@ const tableRow = ({ values, frame, is_duplicate: isDuplicate }, isNewest, scene)
   );
 
 /**
- * Only when the row changes, because the reader may scroll, too.
+ * Scrolls the table to a row, but only when that row changes, because the reader may scroll too.
  * @type {(index: number) => (box: HTMLElement) => void}
  */
 const scrollsTo = (index) => (box) => {

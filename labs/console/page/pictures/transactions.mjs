@@ -31,7 +31,8 @@ const ends = {
 const stateOf = (item, scene) => (item.type === 'transaction' ? (ifPast(item.end, scene)?.how ?? 'open') : item.type);
 
 /**
- * Whether the verdict quotes one of its values. An aborted record does no harm.
+ * Whether the verdict quotes one of the transaction's values. Aborted transactions do not count,
+ * because they do no harm.
  * @type {(item: Item, scene: Scene) => boolean}
  */
 const isNamed = (item, scene) =>

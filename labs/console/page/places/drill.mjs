@@ -18,9 +18,10 @@ export default class DrillPlace {
   list;
   /** @type {import('../drills/types.mjs').Section[] | undefined} */
   review;
-  // After harm, the review waits for a click, because it would spoil a second attempt.
+  // After a check with the verdict "harmed", the review waits for a click, because it would spoil a
+  // second attempt.
   hasAskedForReview = false;
-  loadedFor = ''; // the facts that `list` and `review` depend on
+  loadedFor = ''; // The drill's state for which `list` and `review` were loaded.
 
   /**
    * @param {import('../place.mjs').App} app
@@ -93,7 +94,7 @@ export default class DrillPlace {
     return isAllowed && h('button', props, title);
   }
 
-  /** @param {string} command what to type if this console must not replace the cluster */
+  /** @param {string} command The command to type if this console may not replace the cluster. */
   terminalAdvice(command) {
     const text = t('This console cannot start or end a drill. In a terminal, run `{}`.', command);
     return !this.state.canSwitch && h('p', { class: 'soft' }, withCode(text));

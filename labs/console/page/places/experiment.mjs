@@ -35,7 +35,10 @@ const select = (title, choices, value, choose) =>
 
 export default class ExperimentPlace {
   layout = 'of-list';
-  /** @type {Run | null | undefined} undefined until the console has responded */
+  /**
+   * The experiment's run: null if there is none, and undefined until the console has responded.
+   * @type {Run | null | undefined}
+   */
   run;
   wanted = { partitions: 3, keys: 'many', consumers: 1 };
   /** @type {Promise<unknown>} */

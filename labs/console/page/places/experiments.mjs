@@ -18,7 +18,8 @@ export default class ExperimentsPlace {
     return t('Experiments');
   }
 
-  // With the labs, each experiment starts the nodes that it needs.
+  // Only a console without ./lab needs the cluster's state. Otherwise, each experiment starts the
+  // nodes that it needs.
   informed() {
     if (this.state.app.console.labs === false) this.state.refresh.now();
   }

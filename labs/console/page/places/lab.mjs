@@ -26,25 +26,31 @@ export default class LabPlace extends CoursePlace {
   title = 'Lab';
   /** @type {ReturnType<readArticle> | null} */
   text = null;
-  /** @type {Record<string, ReturnType<readArticle>>} by their step */
+  /**
+   * The texts of the lab's stages, by step number.
+   * @type {Record<string, ReturnType<readArticle>>}
+   */
   stages = {};
   /** @type {unknown[]} */
   hints = [];
   /** @type {import('../course/types.mjs').Solution[] | null} */
   solutions = null;
-  /** @type {boolean | null} what the reader has ticked, until the server answers */
+  /**
+   * The reader's choice for grading on each save, until the server responds.
+   * @type {boolean | null}
+   */
   willWatch = null;
   /** @type {Editor | null} */
   editor = null;
-  pointed = ''; // the run and the step that the editor has shown
-  judged = ''; // the latest run when the lab was loaded last
-  busy = ''; // the order that the server works on
-  repeated = ''; // the question that the learner answers again
+  pointed = ''; // The run, error line and step that the editor last pointed at.
+  judged = ''; // The latest run at the time when the lab was last loaded.
+  busy = ''; // The command that the server is working on.
+  repeated = ''; // The id of the question that the learner is answering again.
   isInstalling = false;
-  isChoosing = false; // the learner has asked for the list of programming languages
-  notice = ''; // what the latest order did
-  focused = ''; // the selector of what gets the focus with the next drawing
-  revealed = ''; // the selector of what that drawing scrolls into view
+  isChoosing = false; // Whether the learner has opened the list of programming languages.
+  notice = ''; // The message about what the latest command did.
+  focused = ''; // The selector of the element that gets the focus at the next redraw.
+  revealed = ''; // The selector of the element that the next redraw scrolls into view.
 
   /**
    * @param {import('../course/types.mjs').App} app
@@ -109,11 +115,12 @@ export default class LabPlace extends CoursePlace {
     if (this.tab === 'task' && this.answer?.folder) this.point(this.answer);
   }
 
-  // Shows in the editor where the work goes on.
+  // Points the editor at the program's error, or at the next step's TODO.
   /** @param {Lab} lab */
   point(lab) {
     const ended = this.result.endingOf(lab, this.own);
-    const isOwn = ended && ended.run === (this.own?.verdict ?? this.own?.trial)?.run; // else its lines may have moved
+    // Only this console's own run counts: since any other, the lines may have moved.
+    const isOwn = ended && ended.run === (this.own?.verdict ?? this.own?.trial)?.run;
     const error = isOwn && ended.first_error.file ? ended.first_error : undefined;
     const shown = `${this.result.runOf(lab, this.own)} ${error?.line} ${lab.steps_done}`;
     if (shown === this.pointed || (this.pointed && !ended)) return;
@@ -123,7 +130,7 @@ export default class LabPlace extends CoursePlace {
     this.app.redraw();
   }
 
-  // Without a step, the current one.
+  // Shows a step. Without an argument, it shows the current one.
   show(step = 0) {
     this.cursor.show(step);
     if (this.answer?.folder) this.cursor.remember();
@@ -146,7 +153,7 @@ export default class LabPlace extends CoursePlace {
     this.show();
   }
 
-  // What stands in a text in place of a command that the page has a control for.
+  // Returns the button or link that replaces a ./lab command in a lab's text, if the page has one.
   /** @type {(code: string, lab: Lab) => unknown} */
   controlFor(code, { id, folder }) {
     const [, command, lab, rows] = command_pattern.exec(code) ?? [];
@@ -185,7 +192,8 @@ export default class LabPlace extends CoursePlace {
     return this.app.try(() => send('POST', path('api', 'labs', id, what), { lang: language, ...body }));
   }
 
-  // The order's button looks busy from the click until the page shows what the order did.
+  // Sends a command and reloads. Its button looks busy from the click until the page shows the
+  // effect.
   /** @type {(what: string, body?: object) => Promise<any>} */
   async orderAndLoad(what, body) {
     if (this.busy === what) return undefined;
@@ -269,11 +277,13 @@ export default class LabPlace extends CoursePlace {
     this.app.redraw();
     const isSaved = !this.editor || (await this.editor.save());
     const state = isSaved && (await this.order(what));
-    if (state && state.began_ms > (this.grading?.began_ms ?? 0)) this.graded(state); // the feed may be behind
+    // Use the response's state, because the live feed may lag behind it.
+    if (state && state.began_ms > (this.grading?.began_ms ?? 0)) this.graded(state);
     this.result.requested = '';
     this.advanced();
     this.app.redraw();
-    if (!isSaved && this.tab !== 'task') await this.app.go(`/lab/${lab.id}`); // the editor says why
+    // Go to the editor, which explains why the files were not saved.
+    if (!isSaved && this.tab !== 'task') await this.app.go(`/lab/${lab.id}`);
     if (state && this.address !== result && !this.isEditing) await this.app.go(result);
   }
 
@@ -286,7 +296,7 @@ export default class LabPlace extends CoursePlace {
   async watch(isOn) {
     this.willWatch = isOn;
     const state = await (isOn ? this.order('grade', { watch: true }) : this.order('unwatch'));
-    // The feed has the rest of the state, and may be ahead of this answer.
+    // The live feed has the rest of the state, and may be ahead of this response.
     if (state && this.grading && state.began_ms > this.grading.began_ms) this.graded(state);
     else if (state && this.grading && !isOn) this.grading.watching = state.watching;
     this.willWatch = null;
@@ -305,7 +315,7 @@ export default class LabPlace extends CoursePlace {
 
   about() {
     const { answer: lab } = this;
-    // A lab of the path shows its place there, and not its chapter.
+    // A lab of the short learning path shows its position on that path instead of its chapter.
     return lab && [!lab.short && h('span', { lang: lab.language }, lab.chapter), this.busyLab(lab.id)];
   }
 

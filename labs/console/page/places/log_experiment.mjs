@@ -33,7 +33,10 @@ function ageOf({ timestamp_ms: time }) {
 export default class LogExperimentPlace {
   orders = new LiveLog();
   shipments = new LiveLog();
-  /** @type {number | undefined} for new topics; undefined while the broker's state is unknown */
+  /**
+   * The number in the next new topic's name, or undefined while the broker's state is unknown.
+   * @type {number | undefined}
+   */
   next;
   /** @type {Promise<unknown>} */
   queue = Promise.resolve();
@@ -109,7 +112,7 @@ export default class LogExperimentPlace {
     return notes;
   };
 
-  /** @param {Action} action of a free button */
+  /** @param {Action} action The action of a button outside the guided rounds. */
   async play(action) {
     this.guide.note((await this.perform(action)) ?? {});
   }
@@ -132,7 +135,8 @@ export default class LogExperimentPlace {
     /** @type {(name: 'key' | 'value', title: string) => unknown} */
     const field = (name, title) => {
       const oninput = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
-        this.typed[name] = target.value.replaceAll('\t', ' '); // the console producer splits at a tab
+        // Tabs are replaced, because the console producer would split the line there.
+        this.typed[name] = target.value.replaceAll('\t', ' ');
         this.app.redraw();
       };
       return h('label', { key: name }, `${title} `, h('input', { size: 8, value: this.typed[name], oninput }));

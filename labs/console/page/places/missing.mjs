@@ -1,4 +1,4 @@
-// An address that names no place.
+// The page for an unknown address.
 import { t, withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
 

@@ -108,7 +108,8 @@ export default class QuorumPlace {
       .map(({ id, host, isReady }) => row(id, copyable(`docker ${isReady ? 'kill' : 'start'} ${host}`)));
   }
 
-  // A controller that is alive. The round's first leader is the most instructive one, even when it is cut off.
+  // The live controller that is asked for the quorum's status. The round's first leader is the most
+  // instructive one, even when it is cut off.
   get askedNode() {
     const alive = this.state.nodes.filter(({ isVoter, condition }) => isVoter && ['', 'cut'].includes(condition));
     const wanted = [this.guide.isRunning && this.guide.progress.notes.leader, this.now && leaderOf(this.now)?.id];

@@ -39,7 +39,7 @@ const arrow = (isUsed) => h('i', { class: `arrow ${isUsed ? 'used' : ''}`, 'aria
 /** @type {(a: Message, b: Message) => number} */
 const byOffset = (a, b) => a.offset - b.offset;
 
-// The newest ones, of all partitions.
+// Returns the topic's newest messages, from all partitions.
 /** @type {() => Promise<Message[]>} */
 async function newestMessages() {
   const page = await get(`${records}?limit=${records_read}&recorded`);
@@ -55,7 +55,7 @@ async function newestMessages() {
 
 export default class StartPlace {
   live = new LiveLog();
-  /** @type {Message[]} what the consumer got when it last read */
+  /** @type {Message[]} The messages that the consumer got when it last read. */
   read = [];
   status = () => t('This is a real broker. Type a message, or just click Send.');
   busy = '';

@@ -14,7 +14,8 @@ import { h } from '../view.mjs';
  * @typedef {Value & { default: Value | null, read_only: boolean, about: string }} Setting
  */
 
-const every_ms = 1500; // a broker learns of a change a moment after the controller
+// The page polls, because a broker learns of a change a moment after the controller.
+const every_ms = 1500;
 
 /** @param {ApiError} error */
 const refusalView = (error) =>
@@ -30,7 +31,7 @@ export default class TopicConfigPlace {
   /** @type {{ partitions: number, internal: boolean, settings: Setting[] } | null} */
   topic = null;
   find = new URLSearchParams(location.search).get('find') ?? '';
-  // These three hold the name of a setting, or 'partitions', or nothing.
+  // `editing`, `focus` and `refused.where` each hold a setting's name, 'partitions', or nothing.
   editing = '';
   focus = '';
   /** @type {{ where: string, error: ApiError } | null} */
@@ -78,7 +79,7 @@ export default class TopicConfigPlace {
   }
 
   /**
-   * A refusal is shown where it was caused, and what was typed stays.
+   * Sends a change. An error is shown at the field `where`, and the typed text stays.
    * @param {string} where
    * @param {string} what
    * @param {object} body
@@ -106,7 +107,7 @@ export default class TopicConfigPlace {
   }
 
   /**
-   * For the element that the keyboard goes on from.
+   * Returns a callback that focuses its element when `this.focus` is `where`.
    * @param {string} where
    * @param {(input: HTMLInputElement) => void} [prepare]
    */

@@ -4,7 +4,7 @@ import { h } from '../view.mjs';
 import { quorumPicture, sentenceOf } from './picture.mjs';
 
 /**
- * Earlier releases recorded only who leads.
+ * Builds the picture from a recording of an earlier release, which recorded only the leader.
  * @type {(run: any, state: any, time: number) => import('../model/quorum.mjs').Picture}
  */
 function pictureWithoutRoles(run, state, time) {

@@ -11,18 +11,22 @@ import { sentenceOf } from './picture.mjs';
 
 const every_ms = 400;
 const steps_max = 400;
-const unsettled_us = 10_000_000; // the server may still reorder these (labs/console/live/live_quorum.h)
+// The server may still reorder steps this recent (labs/console/live/live_quorum.h).
+const unsettled_us = 10_000_000;
 
 export class LiveTimeline {
-  /** @type {import('../model/quorum.mjs').Picture | null | undefined} undefined until the console has responded */
+  /**
+   * The current picture, which is undefined until the console has responded.
+   * @type {import('../model/quorum.mjs').Picture | null | undefined}
+   */
   now;
   /** @type {Step[]} */
   steps = [];
-  /** @type {number | null} the time of the step at the cursor; null: the present */
+  /** @type {number | null} The time of the step at the cursor, or null for the present. */
   cursor = null;
-  clock_us = 0; // of the console, at its last response
-  settled_us = 0; // the steps before that time are final
-  from_us = 0; // the cursor stays in the steps after that time
+  clock_us = 0; // The console's clock at its last response.
+  settled_us = 0; // The steps before this time are final.
+  from_us = 0; // The cursor can reach only the steps after this time.
   /** @type {Promise<unknown>} */
   queue = Promise.resolve();
 
@@ -41,7 +45,8 @@ export class LiveTimeline {
 
   async load() {
     const from = this.settled_us;
-    this.settled_us = 0; // after a failure, another console may respond
+    // If the request fails, the next one loads all steps, because another console may respond.
+    this.settled_us = 0;
     const { now, steps, clock_us: clock = 0 } = await get(`/api/quorum?from=${from}`);
     this.settled_us = Math.max((now?.time_us ?? 0) - unsettled_us, 0);
     this.clock_us = clock;
@@ -64,7 +69,7 @@ export class LiveTimeline {
     this.app.redraw();
   }
 
-  // The present comes after the last step.
+  // Moves the cursor by that many steps. The present comes after the last step.
   /** @param {number} by */
   move(by) {
     const { shown, step } = this;

@@ -13,8 +13,8 @@ import { legend, meaningOfRecords, meaningOfRole } from './legend.mjs';
  * @typedef {import('../model/quorum.mjs').Step} Step
  * @typedef {import('../model/quorum_columns.mjs').Column} Column
  * @typedef {object} Options
- * @property {Step} [step] that has led to the picture
- * @property {(id: number) => unknown} [aside] what else the page has for the node
+ * @property {Step} [step] The step that led to this picture.
+ * @property {(id: number) => unknown} [aside] Returns further content for a node's row.
  */
 
 /** @type {(part: Span, picture: Picture) => string} */
@@ -48,7 +48,7 @@ function cell(part, node, picture, columns) {
   );
 }
 
-// The column that ends at the high watermark, or the gap that contains it.
+// Returns the number of columns up to the high watermark, including a gap that contains it.
 /** @type {(picture: Picture, columns: Column[]) => number} */
 const committedColumns = ({ high_watermark: committed }, columns) =>
   columns.filter(({ from }) => from < committed).length;
@@ -58,7 +58,8 @@ function logOf(node, picture, columns) {
   if (node.log.length === 0 && node.recorded_us === null) return h('div', { class: 'log soft' }, t('log unknown'));
   const pieces = node.log.flatMap((part) => piecesOf(part, columns));
   const places = pieces.map((part) => placeOf(part, columns));
-  const end = Math.max(node.log_end, ...node.log.map(({ to }) => to)); // with the removed records
+  // This end includes the records that were truncated.
+  const end = Math.max(node.log_end, ...node.log.map(({ to }) => to));
   const hides = (/** @type {Column} */ { isGap, from }, /** @type {number} */ at) =>
     isGap && from < end && !places.some((place) => place && place[0] <= at && at <= place[1]);
   const committed = committedColumns(picture, columns);
