@@ -6,7 +6,7 @@
 
 namespace kraftlab::console {
 
-// {"authorizer": whether the broker has one, "acls": sorted by principal and resource}
+// Returns {"authorizer": whether the broker has one, "acls": sorted by principal and resource}.
 json list_acls(KafkaCalls& client);
 
 }  // namespace kraftlab::console

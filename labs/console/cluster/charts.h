@@ -26,8 +26,9 @@ namespace kraftlab::console {
 
 struct Reading {
   int64_t time_ms = 0;
-  int64_t next_in_ms = 0;                                   // when the next one is due
-  std::shared_ptr<const kafka::MetadataResponse> metadata;  // null: no broker answered
+  int64_t next_in_ms = 0;  // The time until the next reading is due.
+  // The metadata is null if no broker responded.
+  std::shared_ptr<const kafka::MetadataResponse> metadata;
   Offsets ends;
   std::map<std::string, GroupProgress> groups;
   bool has_all_groups = false;
@@ -37,18 +38,20 @@ class Charts {
  public:
   static constexpr int64_t span_ms = 600'000;
   static constexpr size_t points_max = 128;
-  static constexpr size_t names_max = 1000;  // of topics, and of groups
+  // The limit for charted topics, and likewise for groups.
+  static constexpr size_t names_max = 1000;
 
   void add(Reading reading);
 
-  // {"times", "every_ms", "span_ms", "series", "omitted"}. A rate is that since the time before.
+  // Each chart is {"times", "every_ms", "span_ms", "series", "omitted"}. A rate covers the interval
+  // since the previous reading.
   json of_cluster() const;
   json of_topic(const std::string& name) const;
   json of_group(const std::string& id) const;
 
  private:
-  using Values = std::map<std::string, double>;  // by name
-  using Series = std::deque<double>;             // as long as times_; NaN is a gap
+  using Values = std::map<std::string, double>;  // One reading's values, by the name of the series.
+  using Series = std::deque<double>;  // One value for each entry of times_. NaN is a gap.
   using Table = std::map<std::string, Series>;
 
   void append(int64_t time_ms, const Values& cluster, const Values& in, const Values& out,

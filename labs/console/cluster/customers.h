@@ -15,15 +15,17 @@ namespace kraftlab::console {
 
 class Customers {
  public:
-  // `admin` creates and deletes the topics.
+  // The client `admin` creates and deletes the topics.
   Customers(KafkaCalls& admin, ClusterAccess cluster);
   ~Customers();
 
-  // Each call answers with the state; notes/manual/http_api.md lists its fields.
+  // Each function returns the experiment's state; notes/manual/http_api.md lists its fields.
 
-  // {"acks", "replicas", "idempotent", "slow_followers"}. Deletes the topic of the customers before.
+  // Starts a run with {"acks", "replicas", "idempotent", "slow_followers"}, and deletes the
+  // previous run's topic.
   json start(const json& wanted);
-  // No more orders are sent. The counts are final once the others have their answers and are read.
+  // Stops sending orders. The counts are final once the orders in flight have their responses and
+  // are read.
   json stop();
   json state() const;
 

@@ -1,4 +1,4 @@
-// What the clients of both experiments share (customers.h, group_experiment.h).
+// Helpers for the clients of both experiments (customers.h, group_experiment.h).
 #pragma once
 
 #include <fmt/format.h>
@@ -14,9 +14,9 @@ namespace kraftlab::console {
 
 struct ClusterAccess {
   std::string bootstrap;
-  kafka::NetworkConfig security;  // only its TLS and SASL are used
+  kafka::NetworkConfig security;  // Only the TLS and SASL settings are used.
 
-  // Config is ProducerConfig or ConsumerConfig.
+  // Builds a client's configuration for this cluster. Config is ProducerConfig or ConsumerConfig.
   template <class Config>
   Config config(kafka::ClientProperties properties) const {
     properties["bootstrap.servers"] = bootstrap;
@@ -31,7 +31,7 @@ struct ClusterAccess {
   }
 };
 
-// PREFIX-N, with the lowest N that no topic uses.
+// Returns PREFIX-N with the lowest N that no topic uses.
 inline std::string unused_topic_name(KafkaCalls& admin, std::string_view prefix) {
   const auto topics = admin.metadata().topics;
   for (int number = 1;; ++number) {

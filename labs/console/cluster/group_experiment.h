@@ -19,7 +19,8 @@ class GroupExperiment {
   GroupExperiment(KafkaCalls& admin, KafkaCalls& observer, ClusterAccess cluster);
   ~GroupExperiment();
 
-  // Both return the state. notes/manual/http_api.md lists the commands and the fields.
+  // Both functions return the experiment's state. notes/manual/http_api.md lists the commands and
+  // the fields.
   json execute(std::string_view command, const json& body);
   json state();
 

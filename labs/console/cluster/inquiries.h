@@ -23,15 +23,15 @@ namespace kraftlab::console {
 
 using Moment = std::chrono::steady_clock::time_point;
 
-// A node is forgotten so long after it was last heard of.
+// A node is forgotten when it has not been heard of for this long.
 inline constexpr std::chrono::minutes node_memory{15};
 
 template <class Value>
 struct QueryState {
-  std::shared_ptr<const Value> last;  // the latest answer, however old
+  std::shared_ptr<const Value> last;  // The node's latest response, however old it is.
   Moment last_at;
-  std::optional<Refusal> refusal;      // of the latest question that ended, if it failed
-  std::optional<Moment> silent_since;  // the first question after `last`
+  std::optional<Refusal> refusal;      // The error of the latest finished request, if it failed.
+  std::optional<Moment> silent_since;  // When the first request after the response `last` was sent.
 
   std::shared_ptr<const Value> answer_since(Moment oldest) const {
     return !refusal && last_at >= oldest ? last : nullptr;
@@ -41,7 +41,8 @@ struct QueryState {
 template <class Value>
 class Inquiries {
  public:
-  // Does nothing while the node's last question is open.
+  // Runs `ask` for the node in a new thread. Does nothing while the node's previous request is
+  // open.
   void start(int32_t node, std::function<Value()> ask) {
     Inquiry& inquiry = inquiries_[node];
     collect(inquiry);

@@ -16,35 +16,39 @@
 
 namespace kraftlab::console {
 
-// By the node that answered. A negative number is a bootstrap address.
+// Metadata responses by the id of the node that sent them. A negative id stands for a bootstrap
+// address.
 using MetadataViews = std::map<int32_t, std::shared_ptr<const kafka::MetadataResponse>>;
 
-// The view of the node that most views list as a live broker; among those, the one with the highest
-// leader epochs. `views` must not be empty.
+// Returns the key of the most current view: that of the node that most views list as a live broker;
+// among those, the one with the highest leader epochs. `views` must not be empty.
 int32_t most_current(const MetadataViews& views);
 
 struct Survey {
-  std::shared_ptr<const kafka::MetadataResponse> metadata;  // the most current; null: none came
-  HostPort source;                                          // where that came from
+  // The most current response, or null if no node responded.
+  std::shared_ptr<const kafka::MetadataResponse> metadata;
+  HostPort source;  // The address that `metadata` came from.
   MetadataViews views;
-  std::map<int32_t, HostPort> nodes;  // also those that the metadata no longer lists
-  std::optional<Refusal> refusal;     // why no metadata came
+  // All known nodes, including those that the metadata no longer lists.
+  std::map<int32_t, HostPort> nodes;
+  std::optional<Refusal> refusal;  // why no metadata came
 };
 
 class MetadataSurvey {
  public:
-  static constexpr size_t witnesses_max = 9;  // that are asked in one round
+  static constexpr size_t witnesses_max = 9;  // The most nodes that one round asks.
 
   struct Round {
     Moment deadline;
-    Moment oldest;                 // an answer from before does not count
-    std::set<int32_t> left_out{};  // known to be dead or paused
+    Moment oldest;  // A response from before this time does not count.
+    // Nodes that are not asked, because they are known to be dead or paused.
+    std::set<int32_t> left_out{};
   };
 
   MetadataSurvey(KafkaCalls& client, std::vector<HostPort> bootstrap)
       : client_(client), bootstrap_(std::move(bootstrap)) {}
 
-  // Returns whether the node or its address is new.
+  // Remembers a node's address. Returns whether the node or its address is new.
   bool learn(int32_t node, const HostPort& address);
   Survey look(const Round& round);
 
@@ -60,7 +64,7 @@ class MetadataSurvey {
   KafkaCalls& client_;
   std::vector<HostPort> bootstrap_;
   std::map<int32_t, Known> known_;
-  bool needs_bootstrap_ = true;  // no known node answered the last time
+  bool needs_bootstrap_ = true;  // True if no known node responded in the last round.
   Inquiries<kafka::MetadataResponse> inquiries_;
 };
 

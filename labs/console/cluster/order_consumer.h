@@ -23,7 +23,7 @@ class OrderConsumer {
     std::string name;
     std::string group;
     std::string topic;
-    std::string receipts;  // a topic
+    std::string receipts;  // The topic to which the receipts are written.
   };
 
   OrderConsumer(Plan plan, const ClusterAccess& cluster);
@@ -44,7 +44,7 @@ class OrderConsumer {
   struct OffsetRange {
     int32_t partition;
     int64_t from;
-    int64_t to;  // exclusive
+    int64_t to;  // The first offset after the range.
   };
 
   void run(const kafka::ConsumerConfig& reading, const kafka::ProducerConfig& writing,
@@ -58,7 +58,7 @@ class OrderConsumer {
   const Plan plan_;
   std::atomic<bool> is_killed_ = false;
   std::atomic<bool> is_slow_ = false;
-  std::atomic<int64_t> assigned_ms_ = 0;  // the end of its latest rebalance
+  std::atomic<int64_t> assigned_ms_ = 0;  // When the consumer's latest rebalance ended.
   std::atomic<int64_t> exited_ms_ = 0;
 
   mutable std::mutex mutex_;

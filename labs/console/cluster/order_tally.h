@@ -16,7 +16,7 @@ namespace kraftlab::console {
 
 class OrderTally {
  public:
-  // Returns the order's number, from 1.
+  // Records a new order, and returns its number. Numbers begin at 1.
   size_t send() {
     orders_.emplace_back();
     return orders_.size();
@@ -26,8 +26,9 @@ class OrderTally {
     orders_.at(number - 1).state = is_acknowledged ? State::Acknowledged : State::Refused;
   }
 
-  // `is_from_start`: these are all that the log has; a new leader's may differ from the old one's.
-  // Numbers that were not sent are somebody else's records.
+  // Records the orders that the consumer has read. With `is_from_start`, they replace all earlier
+  // reads, because a new leader's log may differ from the old one's. Numbers that were never sent
+  // belong to another producer, and are ignored.
   void read(std::span<const size_t> numbers, bool is_from_start) {
     for (size_t i = 0; is_from_start && i < orders_.size(); ++i) {
       orders_[i].reads = 0;
@@ -44,7 +45,7 @@ class OrderTally {
     return std::ranges::count(orders_, State::Waiting, &Order::state) > 0;
   }
 
-  // `is_final`: nothing more is sent, and the log is read to its end.
+  // Returns the counts. `is_final` means that nothing more is sent, and the log is read to its end.
   json counts(bool is_final) const {
     int64_t read = 0;
     int64_t repeated = 0;

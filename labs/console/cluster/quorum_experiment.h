@@ -11,14 +11,17 @@
 
 namespace kraftlab::console {
 
-// What `kafka-metadata-quorum.sh describe --status` prints when it asks this node: {"output"}.
+// Returns {"output"}: what `kafka-metadata-quorum.sh describe --status` prints when it asks this
+// node.
 json describe_quorum_status(const std::filesystem::path& program, int64_t node);
 
 // Sends one CreateTopics request to the controller `node`, for the topic `name` with a single
 // replica on `broker`. With `cut`, it first cuts that controller off: a leader resigns after 3 s,
-// so two clicks would have to be quick. Returns Kafka's {"error"}, or null there.
+// so two clicks would have to be quick. Returns {"error"} with Kafka's error, which is null on
+// success.
 //
-// A broker would forward the request again and again, and so could create the topic much later.
+// The request bypasses the brokers. A broker would forward the request again and again, and so
+// could create the topic much later.
 json create_at_controller(KafkaCalls& client, Replication& replication,
                           const std::filesystem::path& program, const json& wanted);
 

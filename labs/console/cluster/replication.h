@@ -9,7 +9,7 @@
 //   min.insync.replicas         DescribeConfigs, likewise
 //   replicas that move          ListPartitionReassignments, likewise
 //
-// Thread: any but the server's. Looks take turns.
+// Thread: any but the server's. Concurrent calls run one after another.
 #pragma once
 
 #include <cstdint>
@@ -30,15 +30,16 @@ inline bool is_under_replicated(const PartitionMetadata& partition) {
   return partition.leader_id < 0 || partition.isr_nodes.size() < partition.replica_nodes.size();
 }
 
-// What one node said of its replicas.
+// The offsets that one node reported for its replicas.
 struct NodeLogs {
   Offsets ends;
-  Offsets high_watermarks;                 // of those that it leads
-  std::map<std::string, kafka::Uuid> ids;  // of the topics: a name can be used again
+  Offsets high_watermarks;  // Only the partitions that the node leads have a high watermark.
+  // Topic ids by name, because a deleted topic's name can be used again.
+  std::map<std::string, kafka::Uuid> ids;
 };
 
 using EligibleReplicas = std::map<std::pair<std::string, int32_t>, std::vector<int32_t>>;
-using MinInSync = std::map<std::string, int64_t>;  // by topic
+using MinInSync = std::map<std::string, int64_t>;  // min.insync.replicas by topic.
 
 struct Move {
   std::vector<int32_t> adding;
@@ -48,10 +49,10 @@ using Moves = std::map<std::pair<std::string, int32_t>, Move>;
 
 struct ReplicationState {
   Survey survey;
-  Moment oldest;  // an answer from before is no longer true
+  Moment oldest;  // A response from before this time is outdated.
   std::map<int32_t, QueryState<NodeLogs>> logs;
-  json quorum;       // null: no leader answers
-  json last_quorum;  // the latest that was not null
+  json quorum;       // The quorum is null if no leader responds.
+  json last_quorum;  // The latest quorum that was not null.
   std::optional<Refusal> quorum_refusal;
   EligibleReplicas eligible;
   MinInSync min_in_sync;
@@ -63,11 +64,13 @@ class Replication {
   Replication(KafkaCalls& client, std::vector<HostPort> bootstrap)
       : client_(client), survey_(client, std::move(bootstrap)) {}
 
-  // `known`: nodes that the caller knows of. Those in `left_out` are not asked.
+  // Asks the nodes for the current state. `known` adds nodes that the caller knows of. Those in
+  // `left_out` are not asked.
   ReplicationState look(const std::map<int32_t, HostPort>& known,
                         const std::set<int32_t>& left_out);
-  // Which nodes respond. A broker forwards DescribeQuorum, and the controller records that, so this
-  // gives the last known quorum while each controller that is no broker responds itself.
+  // Finds out only which nodes respond. A broker forwards DescribeQuorum, and the controller
+  // records that, so this gives the last known quorum while each controller that is no broker
+  // responds itself.
   ReplicationState look_at_nodes();
 
  private:
@@ -84,7 +87,7 @@ class Replication {
   MetadataSurvey survey_;
   Inquiries<NodeLogs> logs_;
   Inquiries<json> quorums_;
-  Inquiries<int16_t> controllers_;  // the error code of ApiVersions
+  Inquiries<int16_t> controllers_;  // The error code of each controller's ApiVersions response.
   Inquiries<EligibleReplicas> eligible_;
   Inquiries<MinInSync> min_in_sync_;
   Inquiries<Moves> moves_;

@@ -9,7 +9,7 @@
 namespace kraftlab::console {
 
 struct PartitionChoice {
-  std::string topic;  // a part of the name
+  std::string topic;  // Only topics whose name contains this text are chosen.
   bool has_internal = false;
   bool only_under_replicated = false;
   int64_t from = 0;
@@ -19,10 +19,10 @@ struct PartitionChoice {
 // Adds to each of `nodes`, by its "id", whether it answers and what it holds.
 void describe_nodes(json& nodes, const ReplicationState& state);
 
-// Nodes that hold a replica, or were seen lately, but are not among `brokers`.
+// Returns the nodes that hold a replica, or were seen lately, but are not among `brokers`.
 json absent_nodes(const json& brokers, const ReplicationState& state);
 
-// The numbers of all partitions, and the chosen ones with their replicas.
+// Returns the counts over all partitions, and the chosen partitions with their replicas.
 json describe_partitions(const ReplicationState& state, const PartitionChoice& choice);
 
 }  // namespace kraftlab::console

@@ -21,10 +21,10 @@ class Sampler {
   Sampler(KafkaCalls& client, std::vector<HostPort> bootstrap)
       : client_(client), survey_(client, std::move(bootstrap)) {}
 
-  // Does nothing the second time.
+  // Starts the readings, unless they have already started.
   void start();
 
-  // Starts the readings too. Adds "now_ms" to what `choose` takes from the charts.
+  // Returns what `choose` takes from the charts, with "now_ms" added. It also starts the readings.
   json chart(const std::function<json(const Charts&)>& choose);
 
  private:
@@ -36,9 +36,10 @@ class Sampler {
   MetadataSurvey survey_;
   Inquiries<Offsets> ends_;
   Inquiries<std::map<std::string, GroupProgress>> groups_;
-  std::mutex mutex_;  // for charts_ and thread_
+  std::mutex mutex_;  // Guards charts_ and thread_.
   Charts charts_;
-  std::jthread thread_;  // the last member: it ends before those that it uses
+  // The thread is the last member, so that it ends before the members that it uses.
+  std::jthread thread_;
 };
 
 }  // namespace kraftlab::console

@@ -21,27 +21,28 @@ namespace kraftlab::console {
 class Schemas {
  public:
   struct Decoded {
-    json schema;  // id, and as far as they are known: type, subject, version
+    json schema;  // The schema's id, and its type, subject and version as far as they are known.
     schemas::Checked<std::string> text;
   };
 
-  // Of several subjects with one schema, decode() names that of `topic`.
+  // If several subjects share a schema, decode() names the subject of `topic`.
   explicit Schemas(schemas::Replica& replica, std::string topic = {})
       : replica_(replica), topic_(std::move(topic)) {}
 
   json list();
-  // With the text of one version, 0 for the latest, and of the one before it.
+  // Describes the subject, with the texts of one version and of the version before it. Version 0
+  // means the latest.
   json describe(const std::string& subject, int32_t version);
 
-  // None unless the bytes begin with the id of a schema.
+  // Decodes a key or a value. Returns nothing unless the bytes begin with the id of a schema.
   std::optional<Decoded> decode(std::optional<kafka::BytesView> bytes);
-  // {"subject", "json"}, and perhaps "version" and "message".
+  // Encodes a value. `wanted` has "subject" and "json", and optionally "version" and "message".
   std::string encode(const json& wanted);
 
  private:
   struct Known {
     json about;
-    schemas::Checked<std::string> parsed;  // by the codec
+    schemas::Checked<std::string> parsed;  // The result of parsing the schema in the codec process.
     bool is_legacy = false;
   };
   struct Codec {
@@ -49,9 +50,9 @@ class Schemas {
     Process process;
   };
 
-  // False if there is no such topic.
+  // Reads the topic `_schemas` once. The result is false if that topic does not exist.
   const schemas::Checked<bool>& read_topic();
-  bool has_topic();  // throws the Refusal
+  bool has_topic();  // Like read_topic(), but throws a Refusal on an error.
   const Known* known(int32_t id);
   schemas::Checked<> start_codec();
   schemas::Checked<std::string> ask_codec(const schemas::CodecMessage& request);
@@ -60,7 +61,7 @@ class Schemas {
   std::string topic_;
   std::optional<schemas::Checked<bool>> has_topic_;
   std::map<int32_t, Known> known_;
-  std::optional<Codec> codec_;  // started for the first schema
+  std::optional<Codec> codec_;  // The codec process starts when the first schema is needed.
 };
 
 }  // namespace kraftlab::console

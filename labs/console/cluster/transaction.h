@@ -8,8 +8,9 @@
 
 namespace kraftlab::console {
 
-// {"transactional_id", "key", "value", "commit"}: writes one record. Without `commit`, the producer
-// closes its connections after the write, which the broker cannot tell from a crash.
+// Writes one record in a transaction. `wanted` has "transactional_id", "key", "value" and "commit".
+// Without `commit`, the producer closes its connections after the write, which the broker cannot
+// tell from a crash.
 json run_transaction(const ClusterAccess& cluster, const std::string& topic, const json& wanted);
 
 }  // namespace kraftlab::console

@@ -15,26 +15,30 @@ namespace kraftlab::console {
 class Course {
  public:
   struct Plan {
-    std::filesystem::path program;  // kraftlab; empty: a console without labs, as in a container
+    // The path of kraftlab. It is empty in a console without labs, as in a container.
+    std::filesystem::path program;
     bool is_read_only = false;
-    bool is_unguarded = false;  // other machines can reach it, and need no token
+    bool is_unguarded = false;  // True if other machines can reach the console without a token.
   };
   Course(asio::io_context& context, Plan plan)
       : plan_(std::move(plan)), grading_(context, plan_.program) {}
 
-  // `what`: "chapters", "lab", "solutions" or "note". The query may have `lang`, `in` and `text`.
+  // Reads "chapters", "lab", "solutions" or "note", as `what` says. The query may have `lang`, `in`
+  // and `text`.
   json read(std::string_view what, const Request& request) const;
-  // GET and POST /api/path. A console without labs knows only the experiments, and stores nothing.
+  // Serves GET and POST /api/path. A console without labs knows only the experiments, and stores
+  // nothing.
   json path(const Request& request);
-  // Whether an address of the page is /lab/... or /notes/..., and whether that names something.
+  // is_asked_for() tells whether the address is /lab/... or /notes/..., and has_place() whether
+  // that lab or note exists.
   static bool is_asked_for(const Request& request);
   bool has_place(const Request& request) const;
-  // POST /api/labs/LAB/ORDER
+  // Serves POST /api/labs/LAB/ORDER, where ORDER is a command such as `grade` or `hint`.
   json order(const Request& request);
-  // GET and POST /api/labs/LAB/files: work_files.h
+  // Serves GET and POST /api/labs/LAB/files (work_files.h).
   json files(const Request& request);
 
-  // Why this console takes no orders; empty if it does.
+  // Returns why this console refuses the labs' commands, or an empty string if it accepts them.
   std::string why_no_orders() const;
   Grading& grading() { return grading_; }
 
@@ -46,7 +50,8 @@ class Course {
   Plan plan_;
   Grading grading_;
   std::mutex orders_mutex_;
-  std::mutex progress_mutex_;  // not orders_mutex_, which an installation holds for minutes
+  // The progress has its own mutex, because an installation holds orders_mutex_ for minutes.
+  std::mutex progress_mutex_;
 };
 
 }  // namespace kraftlab::console

@@ -14,16 +14,17 @@ class GraderOutput {
  public:
   static constexpr size_t part_bytes_max = 16 << 10;
 
-  // The bytes may end anywhere, also inside an event.
+  // Adds the next piece of output, which may end anywhere, also inside an event.
   void add(std::string_view bytes);
 
-  // As the events of these names, for a grader that has not begun yet or that ended without a word.
+  // These act like the begin and end events, for a grader that has not printed its first event yet,
+  // or that exited without its last.
   void begin();
   void end();
 
   bool is_running() const { return is_running_; }
-  // `running`, `began_ms`, `elapsed_ms`, the events' `progress`, `verdict` and `trial` or null, and
-  // `output`: `head`, `omitted` bytes and `tail`.
+  // Returns `running`, `began_ms`, `elapsed_ms`, the events' `progress`, `verdict` and `trial` or
+  // null, and `output`: `head`, `omitted` bytes and `tail`.
   json describe() const;
 
  private:
@@ -32,7 +33,8 @@ class GraderOutput {
 
   bool is_running_ = false;
   std::chrono::system_clock::time_point began_;
-  std::string undecided_;  // may be the beginning of an event
+  // Bytes that are held back, because they may be the beginning of an event.
+  std::string undecided_;
   std::string head_;
   std::string tail_;
   size_t omitted_ = 0;

@@ -2,8 +2,8 @@
 // about it. A run goes on when its page is closed. Grading on each save ends soon after the last
 // page has left, so that nothing is run unseen.
 //
-// Thread: follow() on the server's; the orders block, and use any other. The process belongs to a
-// thread of its own, because it ends with the thread that started it.
+// Thread: follow() on the server's; the other functions block, and run on any other. The process
+// belongs to a thread of its own, because it ends with the thread that started it.
 #pragma once
 
 #include <atomic>
@@ -27,20 +27,21 @@ class Grading {
   Grading(asio::io_context& context, std::filesystem::path program)
       : context_(context), program_(std::move(program)) {}
 
-  // Each order answers with the state: `lab`, `watching`, `stopped`, and the
+  // begin(), stop_watching() and stop() return the state: `lab`, `watching`, `stopped`, and the
   // fields of GraderOutput.
 
-  // Joins a run of this lab that goes on, and refuses with 409 during one of another lab.
-  // `watches`: grade again on each save; none: as before. `tries`: ./lab try in place of a grade.
+  // Starts grading, or joins a running grade of this lab. It refuses with 409 while another lab is
+  // graded. With `watches`, it grades again on each save; without a value, that mode stays as it
+  // is. With `tries`, it runs ./lab try instead of a grade.
   json begin(const std::string& lab, const std::string& language, std::optional<bool> watches,
              bool tries = false);
-  // A run that goes on gets its verdict.
+  // Ends grading on each save. A run in progress still gets its verdict.
   json stop_watching(const std::string& lab);
-  // Returns when the processes have ended. Without a lab: whichever is graded.
+  // Stops the grader, and returns when its processes have ended. An empty `lab` matches any lab.
   json stop(const std::string& lab = "");
 
   bool is_running(const std::string& lab) const;
-  // The state now, and after each change.
+  // Returns a feed that sends the state now, and after each change.
   std::unique_ptr<web::Feed> follow();
 
  private:
@@ -67,7 +68,7 @@ class Grading {
   Clock::time_point listened_;
   GraderOutput output_;
 
-  std::mutex orders_mutex_;  // taken before state_mutex_
+  std::mutex orders_mutex_;  // Lock this mutex before state_mutex_.
   std::jthread worker_;
 };
 

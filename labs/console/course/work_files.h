@@ -17,10 +17,12 @@ namespace kraftlab::console {
 inline constexpr size_t work_file_bytes_max = 256 << 10;
 inline constexpr size_t work_files_max = 40;
 
-// `files`, each with `name`, and `text` and `version` or else `why_not`; the number of `omitted` ones.
+// Returns `files`, and the number of `omitted` ones. Each file has `name`, and either `text` and
+// `version`, or `why_not`.
 json read_work_files(const std::filesystem::path& folder);
 
-// {"name", "text", "version"}; the version of a file that does not exist is "". Returns the new one.
+// Saves {"name", "text", "version"}, and returns the new version. A file that does not exist yet
+// has the version "".
 json save_work_file(const std::filesystem::path& folder, const json& wanted);
 
 }  // namespace kraftlab::console

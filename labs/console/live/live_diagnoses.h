@@ -28,8 +28,8 @@ class LiveDiagnoses {
   json report_;
   uintmax_t recorded_bytes_ = 0;
   Clock::duration run_time_{};
-  Clock::time_point examined_;  // when the last run ended
-  Clock::time_point grown_;     // when a run last found a different recording
+  Clock::time_point examined_;  // When kraftlab-diagnose last ended.
+  Clock::time_point grown_;     // When a run last found that the recording had changed.
   Clock::time_point changed_;   // when a run last found different diagnoses
 };
 

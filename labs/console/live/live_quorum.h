@@ -27,7 +27,8 @@ class LiveQuorum {
 
  private:
   static constexpr size_t steps_max = 200;
-  static constexpr int64_t unsettled_us = 5'000'000;  // the page asks again for twice as much
+  // Entries this recent stay unsettled. The page asks again for twice this span.
+  static constexpr int64_t unsettled_us = 5'000'000;
 
   void add(std::vector<kafka::evidence::Entry> entries);
 

@@ -30,7 +30,7 @@ class LiveSegments {
   std::mutex mutex_;
   std::optional<LiveWatch> watch_;
   std::chrono::steady_clock::time_point read_at_;
-  // By node, topic id and partition.
+  // The base offsets of the segments, by node, topic id and partition.
   std::map<std::tuple<int, std::string, int32_t>, std::vector<int64_t>> bases_;
 };
 

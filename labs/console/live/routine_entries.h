@@ -13,7 +13,7 @@ namespace kraftlab::console {
 
 kafka::ApiKey api_of_request(const kafka::evidence::Entry& request);
 
-// One flag for each entry.
+// Returns for each entry whether it is routine.
 std::vector<bool> routine_entries(const std::vector<kafka::evidence::Entry>& entries);
 
 }  // namespace kraftlab::console

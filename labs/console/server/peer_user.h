@@ -7,8 +7,8 @@
 
 namespace kraftlab::console {
 
-// The kernel's word (sock_diag), which no peer can forge. Nothing if the peer is on another machine
-// or has closed its end, or if the kernel does not tell.
+// Asks the kernel (sock_diag), so no peer can forge the result. Returns nothing if the peer is on
+// another machine or has closed its end, or if the kernel does not tell.
 std::optional<uid_t> user_of_peer(int socket);
 
 }  // namespace kraftlab::console
