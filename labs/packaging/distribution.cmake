@@ -18,7 +18,7 @@ set(TOOL_SCRIPTS
     kafka-leader-election kafka-reassign-partitions kafka-features kafka-transactions
     kafka-producer-perf-test kafka-consumer-perf-test kafka-verifiable-producer
     kafka-verifiable-consumer kafka-streams-application-reset kafka-streams-groups kafka-run-class
-    # These tools were removed from Apache Kafka together with ZooKeeper.
+    # These tools date from the time of ZooKeeper, and Apache Kafka 4 no longer has them.
     zookeeper-server-stop zookeeper-shell zookeeper-security-migration
     kafka-preferred-replica-election kafka-consumer-offset-checker kafka-simple-consumer-shell
     kafka-mirror-maker
