@@ -1,5 +1,5 @@
-// What a request asked and what it is answered, without the library that reads and writes them
-// (server.cc does that). A handler returns an Answer, or throws a Refusal: coroutines have no TRY.
+// HTTP requests and responses, independent of the library that reads and writes them (server.cc
+// does that). A handler returns an Answer, or throws a Refusal: coroutines have no TRY.
 #pragma once
 
 #include <map>
@@ -14,12 +14,14 @@ namespace kraftlab::web {
 using Query = std::map<std::string, std::string, std::less<>>;
 
 struct Request {
-  std::string method;             // "GET"
+  std::string method;             // For example, "GET".
   std::vector<std::string> path;  // "/api/topics/a%2Fb" is {"api", "topics", "a/b"}
   Query query;
   std::string body;
-  bool is_of_learner = false;       // it came with the token (labs/console/server/gate.h)
-  std::string allowed_origin = {};  // of another site's page that may read the answer
+  // True if the request came with the console's token (labs/console/server/gate.h).
+  bool is_of_learner = false;
+  // The origin of another site's page that may read the response (CORS).
+  std::string allowed_origin = {};
   // The whole query in its order. If a name is repeated, `query` has only its last value.
   std::vector<std::pair<std::string, std::string>> all_parameters = {};
 
@@ -47,7 +49,7 @@ inline Advice lab_advice(std::string text) {
   return {.kind = Advice::Kind::LabCommand, .text = std::move(text)};
 }
 
-// An answer that says why not. `next` is what the reader can do about it; it may be empty.
+// An error response, thrown by a handler. `next` says what the reader can do, and may be empty.
 class Refusal : public std::runtime_error {
  public:
   Refusal(int status, const std::string& message, std::string next = {})
@@ -70,13 +72,13 @@ class Refusal : public std::runtime_error {
   std::string code_;
 };
 
-// The headers that decide who may ask.
+// The request headers on which access control depends.
 struct Caller {
   std::string_view host;
   std::string_view origin;
   std::string_view cookie;
   std::string_view content_type;
-  bool upgrades = false;  // to a WebSocket
+  bool upgrades = false;  // Whether the request asks for a WebSocket.
   std::string_view authorization = {};
   int socket = -1;  // the descriptor of the request's connection
 };

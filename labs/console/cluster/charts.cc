@@ -13,7 +13,8 @@ using NamedValues = std::map<std::string, double>;
 using ChartedTopic = kafka::MetadataResponse::MetadataResponseTopic;
 
 constexpr double gap = std::numeric_limits<double>::quiet_NaN();
-constexpr int64_t late_factor = 3;  // a reading this late follows a pause of the console itself
+// A reading that comes this many intervals late means that the console itself was paused.
+constexpr int64_t late_factor = 3;
 
 NamedValues cluster_values(const Reading& now) {
   NamedValues values;
@@ -32,7 +33,8 @@ NamedValues cluster_values(const Reading& now) {
   return values;
 }
 
-// A partition that did not exist before began at 0. `earlier` is null for a new topic.
+// Returns how far the topic's log ends have grown. A partition that did not exist before began at
+// 0. `earlier` is null for a new topic.
 double growth_of(const ChartedTopic& topic, const ChartedTopic* earlier, const Offsets& ends,
                  const Offsets& earlier_ends) {
   const bool is_same = earlier != nullptr && earlier->topic_id == topic.topic_id;

@@ -23,7 +23,8 @@ namespace {
 
 constexpr std::chrono::milliseconds order_interval{20};
 constexpr std::chrono::milliseconds order_reading_interval{200};
-constexpr std::chrono::minutes ordering_max{10};  // and as long again for the reading
+// The producer stops after this time, and the consumer reads for as long again.
+constexpr std::chrono::minutes ordering_max{10};
 constexpr std::string_view order_prefix = "order ";
 constexpr const char* slow_follower_setting = "kraftlab.slow.follower.topic";
 
@@ -32,7 +33,7 @@ struct CustomerPlan {
   int64_t replicas = 0;
   bool is_idempotent = false;
   bool has_slow_followers = false;
-  int64_t min_in_sync = 0;  // 0: the cluster's default
+  int64_t min_in_sync = 0;  // With 0, the cluster's min.insync.replicas applies.
   std::string topic;
 };
 
@@ -62,7 +63,7 @@ kafka::ProducerConfig producer_config_for(const CustomerPlan& plan, const Cluste
        {"delivery.timeout.ms", "20000"}});
 }
 
-// 0: it is no order.
+// Returns N for the value "order N", and 0 for any other value.
 size_t order_number_in(std::string_view value) {
   return value.starts_with(order_prefix)
              ? kafka::parse_number<size_t>(value.substr(order_prefix.size())).value_or(0)
@@ -201,7 +202,7 @@ class Customers::Run {
   KafkaCalls consumer_;
   KafkaCalls watcher_;
   MetadataSurvey survey_;
-  int32_t epoch_ = -1;  // of the leader from which the reader got what is before next_
+  int32_t epoch_ = -1;  // The epoch of the leader from which the records before next_ were read.
   int64_t next_ = 0;
 
   std::atomic<bool> is_ordering_ = true;
@@ -211,7 +212,7 @@ class Customers::Run {
   std::atomic<int32_t> leader_ = -1;
   mutable std::mutex mutex_;
   OrderTally tally_;
-  std::string refusal_;  // the producer's latest
+  std::string refusal_;  // The producer's latest error.
   std::string problem_;  // why the consumer cannot read now
 
   std::jthread sender_;

@@ -15,7 +15,7 @@ constexpr std::chrono::microseconds keyed_order_interval{33'333};
 constexpr std::chrono::minutes experiment_time_max{10};
 constexpr int64_t experiment_partitions_max = 6;
 constexpr int64_t running_consumers_max = 10;
-constexpr size_t consumer_names = 26;  // A to Z
+constexpr size_t consumer_names = 26;  // The consumers are named A to Z.
 
 std::string choice_field(const json& body, const char* name,
                          const std::vector<std::string>& choices) {

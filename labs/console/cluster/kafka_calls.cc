@@ -24,7 +24,7 @@ bool is_denial(kafka::ErrorCode code) {
   return kafka::name(code).ends_with("_AUTHORIZATION_FAILED");
 }
 
-// For a connection that failed before its first answer, or in place of it.
+// Returns the advice for a connection that failed before its first response.
 Advice next_step_after(const kafka::Error& error, bool is_cluster) {
   using enum kafka::ErrorCode;
   if (error.message.starts_with(kafka::tls_failure)) {

@@ -23,7 +23,8 @@ namespace kraftlab::console {
 
 using kafka::HostPort;
 
-// "a:9092,b:9092"; throws a Refusal that names the part which is no address.
+// Parses a list such as "a:9092,b:9092". It throws a Refusal that names the part which is no
+// address.
 std::vector<HostPort> addresses_of(std::string_view bootstrap);
 
 // Records in `message` point into `frame`.
@@ -33,7 +34,7 @@ struct Reply {
   std::shared_ptr<const kafka::Bytes> frame;
 };
 
-// Throws a Refusal for what a broker answered; `what` begins its sentence.
+// Throws a Refusal if a broker's error code is not NONE. `what` begins the message.
 void check(int16_t error_code, std::string_view what,
            const std::optional<std::string>& message = std::nullopt);
 
@@ -45,11 +46,12 @@ bool is_about_security(const Refusal& refusal);
 
 class KafkaCalls {
  public:
-  // Of `security` it takes TLS and SASL. `is_cluster`: the brokers are those of ./lab cluster.
+  // Only the TLS and SASL settings of `security` are used. `is_cluster` means that the brokers are
+  // those of ./lab cluster.
   KafkaCalls(std::string_view bootstrap, std::string_view client_id,
              const kafka::NetworkConfig& security, bool is_cluster = false);
 
-  // The highest version that both sides know, but at most `version_max`.
+  // Sends the request in the highest version that both sides know, but at most `version_max`.
   template <class Response, class Request>
   Reply<Response> ask(const HostPort& to, const Request& request,
                       int16_t version_max = Request::max_version) {
@@ -67,13 +69,14 @@ class KafkaCalls {
     return reply;
   }
 
-  // For another client of the same brokers. Call it before any thread does set_bootstrap().
+  // Returns the settings for another client of the same brokers. Call it before any thread does
+  // set_bootstrap().
   const kafka::NetworkConfig& network() const { return network_; }
-  // Where any() looks from now on.
+  // Replaces the addresses from which any() chooses.
   void set_bootstrap(std::vector<HostPort> addresses);
-  // A broker that answers, of the bootstrap addresses.
+  // Returns a bootstrap address at which a broker responds.
   HostPort any();
-  // Of these topics; of all without a list.
+  // Returns the metadata of these topics, or of all topics if there is no list.
   kafka::MetadataResponse metadata(const std::optional<std::vector<std::string>>& topics = {});
 
  private:
@@ -83,10 +86,11 @@ class KafkaCalls {
   kafka::NetworkConfig network_;
   bool is_cluster_;
   kafka::LinkPool links_;
-  std::mutex bootstrap_mutex_;  // for network_.bootstrap: the one that answered last is first
+  // Guards network_.bootstrap, in which the broker that responded last comes first.
+  std::mutex bootstrap_mutex_;
 };
 
-// Where the leader of a partition listens; a Refusal if there is none.
+// Returns the address of the partition's leader, or throws a Refusal if it has none.
 HostPort leader_of(const kafka::MetadataResponse& metadata, std::string_view topic,
                    int32_t partition);
 HostPort address_of(const kafka::MetadataResponse& metadata, int32_t node);

@@ -45,7 +45,7 @@ bool MetadataSurvey::learn(int32_t node, const HostPort& address) {
   return is_new;
 }
 
-// Those that answered, or were never asked, come first.
+// Chooses the nodes to ask. Those that responded, or were never asked, come first.
 std::map<int32_t, HostPort> MetadataSurvey::witnesses(const Round& round) const {
   std::map<int32_t, HostPort> chosen;
   for (const bool is_silent : {false, true}) {

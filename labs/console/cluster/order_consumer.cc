@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::chrono::milliseconds processing_time{50};
 constexpr std::chrono::milliseconds slow_processing_time{250};
-constexpr int empty_polls_before_kill = 10;  // about a second
+constexpr int empty_polls_before_kill = 10;  // This many empty polls take about a second.
 
 }  // namespace
 

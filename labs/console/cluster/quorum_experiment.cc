@@ -13,7 +13,8 @@
 namespace kraftlab::console {
 namespace {
 
-// As a leader has last described the voter. No leader may be left now.
+// Returns the voter's address from the last known quorum, because there may be no leader to ask
+// now.
 HostPort described_address_of(Replication& replication, int64_t node) {
   json quorum = replication.look({}, {}).last_quorum;
   for (const json& voter : quorum["voters"]) {

@@ -13,7 +13,8 @@
 namespace kraftlab::console {
 namespace {
 
-// A page that asks again and again gets a late answer the next time. A single request does not.
+// How long to wait for the nodes. A polling page waits briefly, because it gets a late response at
+// its next poll. A single request has no next poll.
 constexpr std::chrono::milliseconds repeated_patience{300};
 constexpr std::chrono::milliseconds single_patience{2500};
 constexpr std::chrono::seconds answer_lifetime{3};
@@ -46,7 +47,8 @@ json quorum_at(KafkaCalls& client, const HostPort& broker) {
   const auto& quorum = reply.message.topics[0].partitions[0];
   check(quorum.error_code, "quorum", quorum.error_message);
   int64_t end = 0;
-  int64_t now_ms = 0;  // by the leader's clock, which it gives as its own last fetch
+  // The time by the leader's clock, which the leader reports as its own last fetch.
+  int64_t now_ms = 0;
   for (const auto& voter : quorum.current_voters) {
     end = std::max(end, voter.log_end_offset);
     now_ms = std::max(now_ms, voter.last_fetch_timestamp);
@@ -69,7 +71,7 @@ json quorum_at(KafkaCalls& client, const HostPort& broker) {
 
 NodeLogs logs_at(KafkaCalls& client, int32_t node, const HostPort& address,
                  const kafka::MetadataResponse& metadata) {
-  // In this order, so that the high watermark is never beyond the log end.
+  // Read the high watermarks first, so that none is beyond its log end.
   NodeLogs logs{.high_watermarks = offsets_at(client, node, address, metadata, at_log_end)};
   logs.ends = offsets_at(client, node, address, metadata, at_replica_end);
   for (const auto& topic : metadata.topics) {

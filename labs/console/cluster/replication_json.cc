@@ -32,7 +32,7 @@ bool is_answering(const ReplicationState& state, int32_t node) {
   return heard != state.logs.end() && heard->second.answer_since(state.oldest);
 }
 
-// What the node said last, however long ago.
+// Returns the offset that the node last reported for the partition, however long ago.
 std::optional<int64_t> offset_told(const ReplicationState& state, int32_t node, Placed place,
                                    Offsets NodeLogs::* which = &NodeLogs::ends) {
   const auto heard = state.logs.find(node);
@@ -49,7 +49,8 @@ std::optional<int64_t> offset_told(const ReplicationState& state, int32_t node, 
   return offset->second;
 }
 
-// The two answers are a moment apart, so a follower can seem to be ahead.
+// Returns the replica's lag, which is at least 0: the two nodes respond a moment apart, so a
+// follower can seem to be ahead.
 std::optional<int64_t> replica_lag(const ReplicationState& state, int32_t node, Placed place) {
   const int32_t leader = place.partition->leader_id;
   const auto own = offset_told(state, node, place);
@@ -64,7 +65,7 @@ json or_null(std::optional<int64_t> value) {
   return value ? json(*value) : json();
 }
 
-// By its own metadata the node leads, in an epoch that is over.
+// Whether the node's own metadata still names it as the leader, in an epoch that is over.
 bool is_deposed_leader(const ReplicationState& state, int32_t node, Placed place) {
   const auto view = state.survey.views.find(node);
   if (view == state.survey.views.end() || node == place.partition->leader_id) {
@@ -111,7 +112,7 @@ struct NodeShare {
   int64_t partitions = 0;
   int64_t leads = 0;
   int64_t out_of_sync = 0;
-  int64_t lag = 0;  // of those that are out of sync
+  int64_t lag = 0;  // The total lag of the node's replicas that are out of sync.
 };
 
 // A node that is down is missing from the metadata's brokers, but it is still a replica.

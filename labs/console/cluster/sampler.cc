@@ -11,7 +11,8 @@ namespace {
 
 constexpr int64_t reading_every_ms = 5000;
 constexpr int64_t reading_every_ms_max = 60'000;
-constexpr int64_t offsets_per_step = 2000;  // each so many partitions and commits add five seconds
+// For each 2,000 partitions and commits, the readings are five seconds further apart.
+constexpr int64_t offsets_per_step = 2000;
 constexpr std::chrono::seconds reading_patience{2};
 
 int64_t wall_clock_ms() {
@@ -19,7 +20,7 @@ int64_t wall_clock_ms() {
   return duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
 }
 
-// The groups of such a partition are in no broker's list.
+// Whether a partition of __consumer_offsets has no leader. No broker then lists its groups.
 bool lacks_a_coordinator(const kafka::MetadataResponse& metadata) {
   return std::ranges::any_of(metadata.topics, [](const auto& topic) {
     return topic.name == "__consumer_offsets" &&
@@ -77,7 +78,8 @@ Reading Sampler::read() {
   if (survey.metadata) {
     read_brokers(reading, began);
   }
-  // A login that fails is in the broker's log each time, and it will fail again.
+  // After a failed login, wait longest: it would fail again, and each failure is in the broker's
+  // log.
   const bool is_refused = survey.refusal && is_about_security(*survey.refusal);
   reading.next_in_ms = is_refused ? reading_every_ms_max : pause_after(reading);
   return reading;

@@ -19,8 +19,8 @@ using Setting = kafka::DescribeConfigsResponse::DescribeConfigsResourceResult;
 using Synonym = kafka::DescribeConfigsResponse::DescribeConfigsSynonym;
 
 constexpr int8_t broker_resource = 4;
-constexpr int8_t set_for_topic = 1;  // DYNAMIC_TOPIC_CONFIG
-constexpr int8_t built_in = 5;       // DEFAULT_CONFIG
+constexpr int8_t set_for_topic = 1;  // Kafka's config source DYNAMIC_TOPIC_CONFIG.
+constexpr int8_t built_in = 5;       // Kafka's config source DEFAULT_CONFIG.
 constexpr int8_t set_operation = 0;
 constexpr int8_t delete_operation = 1;
 constexpr const char* fast_failover_setting = "kraftlab.fast.failover.enable";
@@ -55,7 +55,7 @@ std::vector<Setting> settings_of(KafkaCalls& client, const std::string& topic, b
   return std::move(resource.configs);
 }
 
-// Nothing if the console may not read the broker's configuration.
+// Returns one setting of a broker, or nothing if the console may not read its configuration.
 std::optional<Synonym> broker_setting(KafkaCalls& client, const kafka::MetadataResponse& metadata,
                                       const char* name) {
   const HostPort address = client.any();
@@ -78,7 +78,8 @@ std::optional<Synonym> broker_setting(KafkaCalls& client, const kafka::MetadataR
   return Synonym{found[0].name, found[0].value, found[0].config_source};
 }
 
-// Synonyms come in the order of their precedence.
+// Returns the value that applies if the topic does not set it. Synonyms come in the order of their
+// precedence.
 std::optional<Synonym> default_of(KafkaCalls& client, const kafka::MetadataResponse& metadata,
                                   const Setting& setting) {
   const auto next = std::ranges::find_if(
@@ -112,7 +113,8 @@ void check_change(int16_t error_code, const std::string& what,
   }
 }
 
-// A broker holds such a request while the quorum has no leader.
+// Sends a request that needs the active controller. A broker holds it while the quorum has no
+// leader, so the change may still happen after a timeout.
 template <class Response, class Change>
 Response ask_controller(KafkaCalls& client, const Change& request) {
   const HostPort broker = client.any();

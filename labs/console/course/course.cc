@@ -107,7 +107,7 @@ std::string Course::why_no_orders() const {
   return plan_.is_unguarded ? "other machines can reach this console without a token" : "";
 }
 
-// A command as a learner types it.
+// Runs a kraftlab command as a learner would type it.
 json Course::run(std::vector<std::string> words, const std::string& lab, const json& body) const {
   words.insert(words.begin(), plan_.program.string());
   if (const std::string language = word_field(body, "lang"); !language.empty()) {

@@ -65,7 +65,7 @@ void GraderOutput::end() {
 
 void GraderOutput::keep(std::string_view text) {
   if (!is_running_) {
-    return;  // between runs, `watch` talks to a terminal
+    return;  // What `watch` prints between runs is meant for a terminal.
   }
   const size_t room = std::min(part_bytes_max - head_.size(), text.size());
   head_ += text.substr(0, room);
@@ -78,7 +78,8 @@ void GraderOutput::keep(std::string_view text) {
 
 json GraderOutput::describe() const {
   const auto elapsed = std::chrono::system_clock::now() - began_;
-  const bool is_whole = omitted_ == 0;  // then no character is cut in two
+  // Whole output is sent as one string, so that no UTF-8 character is cut in two.
+  const bool is_whole = omitted_ == 0;
   return {{"running", is_running_},
           {"began_ms", began_.time_since_epoch() / std::chrono::milliseconds(1)},
           {"elapsed_ms", is_running_ ? elapsed / std::chrono::milliseconds(1) : 0},

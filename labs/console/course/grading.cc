@@ -17,7 +17,8 @@ namespace kraftlab::console {
 namespace {
 
 constexpr std::chrono::milliseconds grading_look_interval{100};
-constexpr std::chrono::seconds unseen_watch_max{5};  // a page may be loading again
+// Watching survives this long without a listener, because a page may be reloading.
+constexpr std::chrono::seconds unseen_watch_max{5};
 constexpr std::chrono::seconds grader_stop_max{2};
 
 // On SIGTERM the grader kills the groups that it started, as on Ctrl-C. `timeout` and `setsid` take
@@ -39,7 +40,7 @@ class Grading::Listener : public web::Feed {
 
   asio::awaitable<std::string> next() override {
     bool has_news = seen_ == 0;
-    while (!has_news) {  // at least one pause: a program may print without any
+    while (!has_news) {  // Always pause before an update, because a program may print continuously.
       pause_.expires_after(grading_look_interval);
       co_await pause_.async_wait(asio::use_awaitable);
       has_news = seen_ != grading_.version_;
@@ -99,7 +100,7 @@ json Grading::begin(const std::string& lab, const std::string& language,
   ++version_;
   lock.unlock();
   const json asked = {{"lab", lab}, {"lang", language}, {"watch", will_watch}, {"try", tries}};
-  // The page folds lines itself. Python would keep what it prints into a pipe until it ends.
+  // COLUMNS is large, because the page folds lines itself.
   Command command{.arguments = {program_.string(), "_grade", json_line(asked)},
                   .environment = {{"COLUMNS", "1000"}}};
   worker_ = std::jthread(
@@ -118,14 +119,15 @@ json Grading::stop_watching(const std::string& lab) {
 
 json Grading::stop(const std::string& lab) {
   const std::lock_guard one_order(orders_mutex_);
-  if (lab.empty() || lab == lab_) {  // only orders write lab_
+  // Only holders of orders_mutex_ write lab_, so this read is safe.
+  if (lab.empty() || lab == lab_) {
     end_worker();
   }
   return state();
 }
 
 void Grading::end_worker() {
-  worker_ = std::jthread();  // asks the old one to stop, and joins it
+  worker_ = std::jthread();  // The assignment asks the old thread to stop, and joins it.
 }
 
 void Grading::work(const std::stop_token& stop, Command command) {
@@ -150,7 +152,8 @@ void Grading::work(const std::stop_token& stop, Command command) {
   ++version_;
 }
 
-// Not until the end of the pipe: what a learner's program left behind may keep that open.
+// Reads until the grader exits, not until the end of the pipe: a process that the learner's program
+// left behind may keep the pipe open.
 void Grading::read_from(Process& grader, int pipe, const std::stop_token& stop) {
   std::string bytes(size_t{64} << 10, '\0');
   while (!stop.stop_requested() && is_wanted()) {

@@ -28,7 +28,8 @@ namespace fs = std::filesystem;
 
 struct WorkFile {
   std::string text;
-  std::string version;  // empty: it does not exist, or `why_not` says why it cannot be edited
+  // The version is empty if the file does not exist, or if `why_not` says why it cannot be edited.
+  std::string version;
   std::string why_not;
 };
 
@@ -78,7 +79,8 @@ bool is_work_file_name(const std::string& name) {
          std::ranges::all_of(split_at('/', name), is_plain);
 }
 
-// Not the lab's own texts, nor what editors leave behind.
+// Whether the editor lists the file. It omits the lab's own texts, hidden files other than .env,
+// and editors' backups.
 bool is_shown(const std::string& name) {
   const std::string last = fs::path(name).filename();
   return (!last.starts_with('.') || last == ".env") && !last.ends_with('~') &&
@@ -87,7 +89,7 @@ bool is_shown(const std::string& name) {
 
 // A file's path through a descriptor of its folder, so that no link can take that folder's place.
 struct PinnedPath {
-  Descriptor folder;  // -1: see errno
+  Descriptor folder;  // If the folder could not be opened, this is -1 and errno has the reason.
   fs::path path;
 };
 
@@ -165,7 +167,7 @@ json save_work_file(const fs::path& folder, const json& wanted) {
   }
   const auto check = [&] { require_version(work_file_at(pinned.path), name, version); };
   check();
-  // The disk may take long, so the version is checked again.
+  // Writing may take long, so the version is checked again just before the rename.
   const auto saved = replace_file(pinned.path, text, {.is_durable = true, .before_rename = check});
   if (!saved) {
     std::string why = saved.error().message;

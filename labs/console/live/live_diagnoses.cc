@@ -23,8 +23,9 @@ uintmax_t recorded_bytes_in(const std::filesystem::path& live) {
 
 }  // namespace
 
-// The program takes a fifth of a CPU at most, and less the longer nothing changes. It also runs
-// without new requests, because some diagnoses depend on the time.
+// Returns the pause before the next run of kraftlab-diagnose. It takes a fifth of a CPU at most,
+// and less the longer nothing changes. It also runs without new requests, because some diagnoses
+// depend on the time.
 LiveDiagnoses::Clock::duration LiveDiagnoses::rest(bool has_grown) const {
   const Clock::duration longest = std::chrono::seconds(has_grown ? 15 : 60);
   const Clock::duration wanted = has_grown ? std::min((examined_ - changed_) / 10, 50 * run_time_)

@@ -27,9 +27,10 @@ std::vector<bool> routine_entries(const std::vector<kafka::evidence::Entry>& ent
   using kafka::evidence::Type;
   constexpr size_t correlation_id_bytes = 4;
   std::vector<bool> is_routine(entries.size());
-  std::map<std::pair<uint64_t, uint64_t>, size_t> requests;  // by connection and sequence
+  // The index of each read-only request, by connection and sequence number.
+  std::map<std::pair<uint64_t, uint64_t>, size_t> requests;
   std::set<std::string_view> responses;
-  std::set<uint64_t> to_controllers;  // connections
+  std::set<uint64_t> to_controllers;  // The connections to a CONTROLLER listener.
   for (size_t i = 0; i < entries.size(); ++i) {
     const kafka::evidence::Entry& entry = entries[i];
     if (entry.type == Type::Request && only_reads(kafka::name(api_of_request(entry)))) {
@@ -37,7 +38,8 @@ std::vector<bool> routine_entries(const std::vector<kafka::evidence::Entry>& ent
     } else if (entry.type == Type::Response && entry.frame.size() >= correlation_id_bytes) {
       const auto request = requests.extract({entry.connection, entry.sequence});
       const auto body = std::string_view(entry.frame).substr(correlation_id_bytes);
-      // The metadata log grows in an idle cluster, too. A hole stands for records.
+      // Reads from a controller are always routine, because the metadata log grows in an idle
+      // cluster too. Other responses with holes are not, because a hole stands for records.
       if (request && (to_controllers.contains(entry.connection) ||
                       (entry.holes.empty() && !responses.insert(body).second))) {
         is_routine[i] = is_routine[request.mapped()] = true;

@@ -34,15 +34,21 @@ export const topicNames = async () =>
   (await get('/api/topics?names')).topics.map((/** @type {{ name: string }} */ { name }) => name);
 
 export class LiveLog {
-  /** @type {import('./model/log_cells.mjs').Log | null | undefined} null without a topic, undefined while unknown */
+  /**
+   * The log is null without a topic, and undefined while it is unknown.
+   * @type {import('./model/log_cells.mjs').Log | null | undefined}
+   */
   log;
-  /** @type {import('./model/log_cells.mjs').Log | undefined} it outlasts a failed request */
+  /**
+   * The last log that was loaded, which outlasts a failed request.
+   * @type {import('./model/log_cells.mjs').Log | undefined}
+   */
   remembered;
 
   /**
-   * The caller waits for one call before it makes the next.
+   * Loads the log. The caller must wait for one call before it makes the next.
    * @param {string | null} topic
-   * @param {number} [partition] without one, the first few have records
+   * @param {number} [partition] Without a partition, the first few partitions come with records.
    */
   async load(topic, partition) {
     const query = partition === undefined ? '' : `?partition=${partition}`;

@@ -39,7 +39,7 @@ uint8_t copy_socket_end(int socket, decltype(getpeername) name_of, void* address
   } else {
     std::memcpy(address, &as_v4.sin_addr, sizeof as_v4.sin_addr);
   }
-  port = as_v4.sin_port;  // both families have it at the same place
+  port = as_v4.sin_port;  // IPv4 and IPv6 addresses have the port at the same offset.
   return static_cast<uint8_t>(end.sin6_family);
 }
 

@@ -9,8 +9,8 @@ const frame_sign = '\x1f';
 const citation = new RegExp(`(?<=^|[;:] )[\\p{L}\\p{M}]+ ${frame_sign}: | \\([\\p{L}\\p{M}]+ ${frame_sign}\\)`, 'gu');
 
 /**
- * Empty if a frame is a part of the sentence itself.
- * @param {(string | number)[]} parts a number is a frame
+ * Returns the sentence without its citations of frames, or '' if a frame is part of the sentence itself.
+ * @param {(string | number)[]} parts The sentence's pieces, in which a number stands for a frame.
  */
 export function withoutFrames(parts) {
   const marked = parts.map((part) => (typeof part === 'number' ? frame_sign : part)).join('');
@@ -19,7 +19,7 @@ export function withoutFrames(parts) {
 }
 
 /**
- * `isTask`: the learner has not tried this step yet, so nothing was expected of the program.
+ * Draws a finding. `isTask` means that the learner has not tried this step yet, so nothing was expected of the program.
  * @type {(finding: any, player: any, options: { hidesFix: boolean, isTask?: boolean }) => unknown[]}
  */
 export function findingView(finding, player, { hidesFix, isTask = false }) {
