@@ -4,11 +4,14 @@ import json
 import os
 import signal
 import socket
+import subprocess
 
 import pytest
 
 from support import nodes
+from support.clusters import wait_until
 from support.drills import DRILLS, OnCall, failed, kill_all
+from support.folders import ROOT
 
 TOPICS = "kafka-topics.sh"
 
@@ -37,6 +40,8 @@ def test_a_drill_replaces_the_learners_broker_until_it_ends(learner: OnCall) -> 
     address = start_own_broker(learner)
     status = learner("start", "porto", "--seed", "3")
     assert status["bootstrap"].startswith(address + ",")
+    assert status["numbers"]["failing"] >= 9
+    assert "/drill/porto" in learner.lab("drill").stdout
     assert "mine" not in topics_at(status["bootstrap"])
     assert "--layout drill" in console_command(learner)
     assert learner("start", "lima", status=2)["code"] == "already-running"
@@ -145,6 +150,20 @@ def test_after_a_reboot_the_learners_data_comes_back(learner: OnCall, way_back: 
     assert back.returncode == 0, back
     assert topics_at(address) == ["mine"]
     assert learner("status", status=3)["state"] == "none"
+
+
+@pytest.mark.long
+def test_after_an_interrupted_start_the_learners_broker_comes_back(learner: OnCall) -> None:
+    address = start_own_broker(learner)
+    command = [ROOT / "lab", "drill", "start", "quito"]
+    with subprocess.Popen(command, start_new_session=True, **learner.lab.options) as starting:
+        wait_until((learner.folder / "shop/checkout.pid").exists, "the shop starts", interval=0.002)
+        os.killpg(starting.pid, signal.SIGINT)
+    assert learner("status", status=3)["state"] == "interrupted"
+    assert learner("end")["layout"] == "single"
+    assert topics_at(address) == ["mine"]
+    assert learner.lab("down").returncode == 0
+    assert learner.processes() == {}
 
 
 @pytest.mark.long

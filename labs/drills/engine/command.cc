@@ -26,7 +26,7 @@ namespace {
 constexpr int status_not_passed = 1;
 constexpr int status_refused = 2;
 constexpr int status_no_drill = 3;
-constexpr size_t log_lines_max = 200;
+constexpr size_t json_log_lines_max = 200;  // the console polls them
 constexpr int first_port_max = 64999;
 
 struct Call {
@@ -161,7 +161,9 @@ DrillResult<Json> run_logs(const Call& call, const Texts& /*texts*/) {
   }
   std::vector<std::string> lines = split_at('\n', read_file(log));
   lines.pop_back();  // it is empty, or still being written
-  lines.erase(lines.begin(), lines.end() - std::min<ptrdiff_t>(std::ssize(lines), log_lines_max));
+  if (call.options.contains("--json") && lines.size() > json_log_lines_max) {
+    lines.erase(lines.begin(), lines.end() - json_log_lines_max);
+  }
   return Json{{"lines", lines}};
 }
 
@@ -228,6 +230,16 @@ DrillResult<Json> run_subcommand(const Call& call, const Texts& texts) {
   }
 }
 
+void print_page_address(const Places& places, const Json& view, const Texts& texts) {
+  if (view.value("state", "") != "running") {
+    return;
+  }
+  if (const std::string url = console_url(places, "/drill/" + view.value("name", ""));
+      !url.empty()) {
+    fmt::print("{}\n", texts("terminal.page", {{"url", url}}));
+  }
+}
+
 int exit_status_of(const Json& view) {
   return view.contains("error")                        ? status_refused
          : view.value("state", "running") != "running" ? status_no_drill
@@ -253,6 +265,7 @@ int kraftlab::run_drill_command(const std::vector<std::string>& words) {
     fmt::print("{}\n", json_line(view));
   } else if (result) {
     print_view(call.words.front(), view, *texts);
+    print_page_address(call.places, view, *texts);
   } else {
     print_error(fmt::format("{}\n     {}", view["error"].get<std::string>(),
                             view["next"].get<std::string>()));

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cstdio>
 #include <random>
 
@@ -46,6 +47,13 @@ class RedirectedOutput {
   Descriptor out_{fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0)};
   Descriptor err_{fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
 };
+
+std::string shell_word(const std::string& path) {
+  const bool is_plain = std::ranges::all_of(path, [](unsigned char c) {
+    return std::isalnum(c) != 0 || std::string_view("._-/").contains(static_cast<char>(c));
+  });
+  return is_plain ? path : kafka::shell_quoted(path);
+}
 
 fs::path layout_log(const Places& places) {
   return places.state / "drill.log";
@@ -108,7 +116,7 @@ DrillResult<> set_up(RunningLayout& layout, Attempt& attempt) {
        .lasting = true}));
   TRY(run_setup(attempt, *cluster));
   TRY(attempt.save());
-  TRY(replace_file(attempt.shop() / "open", ""));
+  TRY(replace_file(attempt.shop() / "open", std::to_string(kafka::wall_clock_ms())));
   layout.end_cluster_start();
   return {};
 }
@@ -156,12 +164,11 @@ DrillResult<Attempt> start_drill(const Places& places, StartOptions options) {
     options.port = options.port.value_or(active->port);
   }
   const auto chosen = TRY(choose_drill(places, options));
-  Attempt attempt{
-      .places = places,
-      .id = fmt::format("{}-{}", getpid(), kafka::wall_clock_ms()),
-      .seed = chosen.second,
-      .port = options.port ? *options.port : options_to_keep(layout).port,
-      .variables = {{"folder", kafka::shell_quoted(fs::absolute(drill_folder(places)).string())}}};
+  Attempt attempt{.places = places,
+                  .id = fmt::format("{}-{}", getpid(), kafka::wall_clock_ms()),
+                  .seed = chosen.second,
+                  .port = options.port ? *options.port : options_to_keep(layout).port,
+                  .variables = {{"folder", shell_word(fs::absolute(drill_folder(places)))}}};
   attempt.drill = TRY(load_drill(places, chosen.first, attempt.seed, attempt.variables));
   const std::string previous =
       is_drill_active(places) ? read_file(attempt.folder() / "previous") : save_layouts(layout);

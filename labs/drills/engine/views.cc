@@ -5,10 +5,12 @@
 #include <array>
 #include <set>
 
+#include "broker/base/text.h"
 #include "labs/cli/command_kit.h"
 #include "labs/drills/engine/lifecycle.h"
 #include "labs/drills/engine/services.h"
 #include "labs/local/os/installation.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab::drills {
 namespace {
@@ -48,16 +50,18 @@ Json summary_of(const Drill& drill, const Texts& texts) {
 void add_numbers(const Attempt& attempt, Json& view) {
   const Ledger ledger = read_ledger(attempt.shop());
   const int64_t now_ms = kafka::wall_clock_ms();
-  const auto [confirmed, failing, shipped, waiting] = ledger.numbers_at(now_ms);
+  const int64_t opened_ms =
+      kafka::parse_number<int64_t>(read_file(attempt.shop() / "open")).value_or(0);
+  const auto [confirmed, failing, shipped, waiting] = ledger.numbers_at(now_ms, opened_ms);
   view["numbers"] = {
       {"confirmed", confirmed}, {"failing", failing}, {"shipped", shipped}, {"waiting", waiting}};
   const auto first = ledger.orders.find(first_order_number);
-  const int64_t opened_ms =
+  const int64_t first_ms =
       first == ledger.orders.end() ? now_ms : first->second.placed_ms.value_or(now_ms);
   view["history"] = Json::array();
   for (int64_t ago_s = history_s; ago_s >= 0; ago_s -= history_step_s) {
-    if (now_ms - (ago_s - history_step_s) * 1000 > opened_ms) {
-      const ShopNumbers then = ledger.numbers_at(now_ms - ago_s * 1000);
+    if (now_ms - (ago_s - history_step_s) * 1000 > first_ms) {
+      const ShopNumbers then = ledger.numbers_at(now_ms - ago_s * 1000, opened_ms);
       view["history"].push_back(
           {{"ago_s", ago_s}, {"failing", then.failing}, {"waiting", then.waiting}});
     }

@@ -75,9 +75,9 @@ int64_t Ledger::last_placed() const {
   return last == orders.rend() ? first_order_number - 1 : last->first;
 }
 
-ShopNumbers Ledger::numbers_at(int64_t at_ms) const {
+ShopNumbers Ledger::numbers_at(int64_t at_ms, int64_t opened_ms) const {
   constexpr int64_t usual_delay_ms = 1000;
-  const int64_t late_ms = at_ms - usual_delay_ms;
+  const int64_t late_ms = std::clamp(opened_ms, at_ms - usual_delay_ms, at_ms);
   ShopNumbers numbers;
   for (const auto& [number, order] : orders) {
     if (!order.confirmation || order.confirmation->at_ms > at_ms) {

@@ -38,9 +38,9 @@ struct LedgerOrder {
 
 struct ShopNumbers {
   int64_t confirmed = 0;
-  int64_t failing = 0;  // placed more than a second ago, and not confirmed
+  int64_t failing = 0;  // placed, late, and not confirmed
   int64_t shipped = 0;
-  int64_t waiting = 0;  // confirmed more than a second ago, and not shipped
+  int64_t waiting = 0;  // confirmed, late, and not shipped
 };
 
 struct Ledger {
@@ -51,7 +51,9 @@ struct Ledger {
 
   // The number before the first one if no order was placed.
   [[nodiscard]] int64_t last_placed() const;
-  [[nodiscard]] ShopNumbers numbers_at(int64_t at_ms) const;
+  // An order is late after a second. Those from before `opened_ms` are late at once, so a drill's
+  // first numbers already show its symptom.
+  [[nodiscard]] ShopNumbers numbers_at(int64_t at_ms, int64_t opened_ms = 0) const;
 };
 
 }  // namespace kraftlab::drills

@@ -3,7 +3,7 @@
 //   NAME.properties   its client settings, which the learner may edit
 //   NAME.log          its log
 //   NAME.ledger       what checkout and shipping have done (rules/ledger.h)
-//   open              while it exists, customers place orders by themselves
+//   open              has the time since which customers place orders by themselves
 //   wanted            checkout places all orders up to this number at once
 #pragma once
 

@@ -174,6 +174,7 @@ TEST(DrillLedger, AnOrderCountsAsLateAfterASecond) {
   };
   using Numbers = std::vector<int64_t>;
   EXPECT_EQ(at(500), (Numbers{0, 0, 0, 0}));
+  EXPECT_EQ(ledger.numbers_at(500, /*opened_ms=*/100).failing, 1);
   EXPECT_EQ(at(1500), (Numbers{0, 1, 0, 0}));
   EXPECT_EQ(at(2500), (Numbers{1, 0, 0, 0}));
   EXPECT_EQ(at(3500), (Numbers{1, 0, 0, 1}));
