@@ -52,7 +52,9 @@ class Shipping {
     std::vector<std::string> names;
     for (const kafka::TopicPartition& partition : partitions) {
       names.push_back(to_string(partition));
-      blocked_.erase(partition.partition);  // its next owner starts from the committed offset
+      // The partition's next owner starts from the committed offset.
+      blocked_.erase(partition.partition);
+      uncommitted_.erase(partition.partition);
     }
     shop_log(Severity::Info,
              fmt::format("{} partitions: [{}]", is_assigned ? "Assigned" : "Revoked",
@@ -68,8 +70,6 @@ class Shipping {
 
   ToolResult<> ship_next_records() {
     const auto records = TRY(orders_.poll(shipments_per_commit_max));
-    const kafka::ConsumedRecord* last = nullptr;
-    int64_t last_number = 0;
     for (const kafka::ConsumedRecord& record : records) {
       if (blocked_.contains(record.partition)) {
         break;
@@ -83,18 +83,28 @@ class Shipping {
         break;
       }
       TRY(ship(*number, record));
-      last = &record;
-      last_number = *number;
+      uncommitted_[record.partition] = {*number,
+                                        {.topic = "orders",
+                                         .partition = record.partition,
+                                         .offset = record.offset,
+                                         .leader_epoch = record.leader_epoch}};
     }
-    if (last == nullptr) {
-      return {};
+    return commit();
+  }
+
+  // After a failure, the next call tries again.
+  ToolResult<> commit() {
+    while (!uncommitted_.empty()) {
+      const auto& [number, record] = uncommitted_.begin()->second;
+      shipments_.flush();
+      if (const auto committed = orders_.commit_after(record); !committed) {
+        shop_log(Severity::Warn, "The commit failed: " + committed.error().message);
+        return {};
+      }
+      TRY(note("committed", number, record));
+      uncommitted_.erase(uncommitted_.begin());
     }
-    shipments_.flush();
-    if (const auto committed = orders_.commit_after(*last); !committed) {
-      shop_log(Severity::Warn, "The commit failed: " + committed.error().message);
-      return {};  // the next commit includes these records
-    }
-    return note("committed", last_number, *last);
+    return {};
   }
 
   ToolResult<> ship(int64_t number, const kafka::ConsumedRecord& record) {
@@ -117,6 +127,8 @@ class Shipping {
   }
 
   std::map<int32_t, Blocked> blocked_;  // by partition
+  // The last shipped order of each partition, and its record without the key and the value.
+  std::map<int32_t, std::pair<int64_t, kafka::ConsumedRecord>> uncommitted_;
   kafka::Producer shipments_;
   kafka::Consumer orders_;
 };
