@@ -31,6 +31,7 @@ class OnCall:
         self.lab = Lab(folder)
         self.folder = self.lab.state / "drill"
         self.port = nodes.free_block(6)  # three nodes, and their metrics
+        nodes.free_ports(5)  # the next block must not include the ports of a node that is stopped
         self.mark = folder / "tmp"
         self.mark.mkdir()
         self.environment = self.lab.options["env"]
