@@ -287,7 +287,12 @@ int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words,
     layout.reset();  // the node may need a quorum, for which another command must restart a node
     return await_restart(cluster, std::atoi(words[1].c_str()));
   }
-  if (words[0] == "cut" || words[0] == "partition") {
+  const bool is_typed = isatty(STDOUT_FILENO) == 1;  // a script's output stays as it is
+  if (is_typed && (words[0] == "kill" || words[0] == "stop")) {
+    fmt::print("{}", adapted("node {0} is down. To start it: ./lab cluster restart {0}\n", words[1]));
+  } else if (is_typed && words[0] == "pause") {
+    fmt::print("{}", adapted("node {0} is paused. To resume it: ./lab cluster heal {0}\n", words[1]));
+  } else if (words[0] == "cut" || words[0] == "partition") {
     fmt::print("{}\n", cluster.cuts().value_or(""));
   }
   return 0;

@@ -184,6 +184,18 @@ def follow_advice(lab, said, purpose):
         succeed(lab, *command.split()[1:])
 
 
+def test_beside_a_cluster_no_command_speaks_of_the_stopped_broker(lab):
+    succeed(lab, "up", "--port", str(lab.port))
+    succeed(lab, "switch", "two-brokers")
+    assert lab("status").stdout.startswith("A cluster is running: a controller, and 2 brokers on ")
+    screen, terminal = os.openpty()
+    with open(screen, "rb", buffering=0) as shown, open(terminal, "wb") as output:
+        subprocess.run([ROOT / "lab", "cluster", "kill", "2"], stdout=output, check=True, **lab.options)
+        assert b"node 2 is down. To start it: ./lab cluster restart 2" in shown.readline()
+    said = succeed(lab, "down")
+    assert "Stopped." in said and "not running" not in said
+
+
 def test_each_command_says_what_runs_and_its_advice_works(lab):
     up = ["up", "--port", str(lab.port)]
     succeed(lab, *up)

@@ -95,9 +95,11 @@ std::vector<std::string> cluster_report(const Places& places) {
   }
   const int size = cluster_size(folder);
   std::vector<std::string> lines = cluster_faults(places);
-  lines.insert(lines.begin(),
-               adapted("A cluster is running: {} node{} on {}. See ./lab cluster status.", size,
-                       size == 1 ? "" : "s", cluster_bootstrap(places)));
+  const std::string nodes = folder.filename() == "two-brokers"
+                                ? "a controller, and 2 brokers"
+                                : fmt::format("{} node{}", size, size == 1 ? "" : "s");
+  lines.insert(lines.begin(), adapted("A cluster is running: {} on {}. See ./lab cluster status.",
+                                      nodes, cluster_bootstrap(places)));
   lines.push_back(find_broker(places) ? adapted("To keep only the broker: ./lab cluster stop")
                                       : adapted("To return to one broker: ./lab switch single"));
   return lines;

@@ -89,8 +89,9 @@ Result<int> show_status(const Places& places, const Arguments& arguments) {
   }
   const auto broker = find_broker(places);
   if (!broker) {
-    fmt::print("The broker is not running.{}\n",
-               has_cluster_processes(cluster_folder(places)) ? "" : adapted(" Start it: ./lab up"));
+    if (!has_cluster_processes(cluster_folder(places))) {
+      fmt::print("{}", adapted("The broker is not running. Start it: ./lab up\n"));
+    }
     mention_cluster(places);
     print_registry(cluster_folder(places));
     return status_when_down;

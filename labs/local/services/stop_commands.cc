@@ -185,16 +185,21 @@ Result<int> stop_or_reset_cluster(const Places& places, bool deletes_data) {
 Result<int> run_down(const Places& places, const Arguments&) {
   if (fs::exists(places.state)) {
     auto layout = TRY(RunningLayout::lock(places));
-    print_stopped_clusters(places, stop_all_but_broker(layout));
+    const auto clusters = stop_all_but_broker(layout);
+    print_stopped_clusters(places, clusters);
     const bool had_broker = TRY(layout.stop_own_broker());
     if (had_broker) {
       print_stopped_broker(places);
+    }
+    if (layout.has_cluster()) {
       mention_cluster(places);
+      fmt::print("{}", adapted("./lab down leaves it running. To stop it: ./lab cluster stop\n"));
+    }
+    if (had_broker || !clusters.empty() || layout.has_cluster()) {
       return 0;
     }
   }
   fmt::print("The broker is not running.\n");
-  mention_cluster(places);
   return 0;
 }
 
