@@ -4,14 +4,16 @@ import os
 import re
 import subprocess
 import tarfile
+import tomllib
 from pathlib import Path
 
 import pytest
 
 from labs.diagnoses.catalog import SCENARIOS
-from labs.diagnoses.meanings import MEANINGS
+from labs.diagnoses.meanings import MEANINGS, RETIRED
 from labs.diagnoses.scenario import RECORDINGS, Scenario
 from labs.summaries.totals import recorded_totals, reported_totals
+from support import stored_runs
 from support.diagnoses import PROGRAM, report_on
 from support.folders import ROOT
 
@@ -35,6 +37,11 @@ def report_at(recording: str, folder: Path) -> dict:
     name, step = recording.split("/")
     extract(RECORDINGS / f"{name}.tar.xz", folder)
     return report_on(folder / step)
+
+
+def labs_of_the_path() -> list[str]:
+    parts = tomllib.loads((ROOT / "labs/chapters.toml").read_text())["path"]
+    return [step for part in parts for step in part["steps"] if step.isdigit()]
 
 
 def symptom_table() -> str:
@@ -65,17 +72,24 @@ def test_each_step_has_exactly_its_declared_diagnoses_and_loses_nothing(scenario
         ("single_poll.librdkafka/closed", r"It sent no Fetch\. It stopped while it was still joining after \d"),
         ("member_that_stays_silent.librdkafka/removed", r"connected .* the coordinator had removed it"),
         ("second_subscription.librdkafka/replaced", r"Its subscription to `refunds` replaced one to `orders`"),
-        ("missing_commits.kafka-python/too_low", r"It committed 3 times: offsets 0, 1 and 2"),
-        ("fixed_partition.librdkafka/uneven", r"120 records in 12 batches over .* to `orders` \(partition 1 of 3\)"),
+        ("missing_commits.kafka-python/too_low", r"It committed 3 times, last offset 2"),
+        ("fixed_partition.librdkafka/uneven", r"120 records in 12 batches to `orders` \(partition 1 of 3\)"),
         ("open_transaction.librdkafka/read", r"Its lag in `orders` is 1, which is only 1 transaction marker"),
         ("killed_member.librdkafka/waiting", r"Its lag in `orders` is 1\. Partition 0 is committed at 1 \(end 2\)"),
-        ("quiet_partition_in_a_fetch_session.kafka-python/waiting", r"got no record\. [^.]*\. It sent no commit"),
-        ("quiet_partition_in_a_fetch_session.kafka-python/waiting", r"It waits at the end, offset 0"),
+        (
+            "quiet_partition_in_a_fetch_session.kafka-python/waiting",
+            r"0 records of `orders`, from offset 0\. It reached",
+        ),
+        ("share_consumer.tools/acknowledged", r"group `billing` It is a share group"),
+        ("lost_response.librdkafka/repeated", r"It sent 2 records in 2 batches to `orders`\. 1 batch got no response"),
         ("aborted_transaction.librdkafka/read", r"\d records belonged to an aborted transaction"),
         ("missing_codec.kafkajs/crashed", r"compressed with snappy\..* It sent no commit"),
-        ("uneven_and_wasteful_producers.kafka-python/wasteful", r"and 9 more like it It sent 1 record"),
+        ("uneven_and_wasteful_producers.kafka-python/wasteful", r"and \d more like it It sent 1 record"),
         ("commits_that_wait_for_a_follower.librdkafka/cut", r"commits? got COORDINATOR_NOT_AVAILABLE"),
-        ("consumer_of_a_missing_partition.kafka-python/exited", r"last partition is 2\. It never joined a group"),
+        (
+            "consumer_of_a_missing_partition.kafka-python/exited",
+            r"Metadata\. It looked up `orders`, whose last partition is 2",
+        ),
     ],
 )
 def test_a_summary_has_the_fact(recording: str, fact: str, tmp_path: Path) -> None:
@@ -89,7 +103,8 @@ def test_a_summary_has_the_fact(recording: str, fact: str, tmp_path: Path) -> No
     [
         ("consumer_of_a_missing_partition.kafka-python/exited", "too early"),
         ("producer_to_a_missing_partition.librdkafka/exited", "flush"),
-        ("slow_handler.kafkajs/busy", "autoCommit"),
+        ("member_that_never_commits.librdkafka/waiting", "auto"),
+        ("compaction_with_a_long_lag.librdkafka/read", "segment.ms"),
         ("fixed_partition_without_keys.librdkafka/uneven", "normal"),
         ("commits_that_wait_for_a_follower.librdkafka/cut", "replication.factor"),
         ("offsets_topic_with_too_many_replicas.librdkafka/waiting", "replication.factor"),  # no broker can be asked
@@ -109,6 +124,14 @@ def test_the_first_advice_after_a_loss_is_the_one_that_prevents_it(tmp_path: Pat
 def test_a_group_that_has_caught_up_gets_a_command_that_changes_nothing(tmp_path: Path) -> None:
     [found] = report_at("start_at_the_end.librdkafka/resumed", tmp_path)["diagnoses"]
     assert found["command"] == "kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group billing --describe"
+
+
+@pytest.mark.parametrize("lab", labs_of_the_path())
+def test_the_solution_of_a_lab_on_the_path_gets_no_diagnosis(lab: str, tmp_path: Path) -> None:
+    last_step = max(name for name in stored_runs.names(lab) if re.fullmatch(r"step_\d", name))
+    (tmp_path / "run").write_bytes(stored_runs.evidence(lab, last_step))
+    report = report_on(tmp_path / "run")
+    assert report["examined"]["requests"] > 0 and report["diagnoses"] == []
 
 
 def test_the_pages_of_errors_can_be_printed() -> None:
@@ -133,6 +156,10 @@ def test_the_page_of_codes_is_current(tmp_path: Path) -> None:
             example = example_of(code)
             note = example["note"].removeprefix("notes/")
             text += f"| `{code}` | {MEANINGS[code]} [Read on](../{note}). | {example['title']} |\n"
+    text += (
+        "\n## Retired codes\n\nThese codes never appear, and get no other meaning.\n\n| code | why |\n| --- | --- |\n"
+    )
+    text += "".join(f"| `{code}` | {why} |\n" for code, why in RETIRED.items())
     page = ROOT / "notes/manual/diagnosis_codes.md"
     if os.environ.get("KRAFTLAB_REWRITE"):
         page.write_text(text)
@@ -146,6 +173,7 @@ def test_each_code_has_a_recording_and_is_in_the_manual() -> None:
     recorded = {one.fields["code"] for scenario in SCENARIOS for step in scenario.steps.values() for one in step}
     assert in_sources == recorded
     assert set(re.findall(r"`([a-z-]+)`", symptom_table())) == recorded == set(MEANINGS)
+    assert not recorded & set(RETIRED)
 
 
 def test_the_recordings_are_small_and_each_has_a_scenario() -> None:

@@ -1,35 +1,26 @@
-"""Each number in a summary equals what the clients did, and what Apache Kafka's tools say. See diagnoses/README.md."""
+"""Each sentence and number in a summary equals what the clients did, and what Apache Kafka's tools say."""
 
-import contextlib
 import re
-import time
-from collections.abc import Iterator, Sequence
+import uuid
 from pathlib import Path
 
 import pytest
 
-from labs.diagnoses.scene import BROKER_SETTINGS
+from labs.summaries import unusual
 from labs.summaries.libraries import LIBRARIES
 from labs.summaries.raw_client import RawClient, outcome
-from labs.summaries.script import Script
-from labs.summaries.truth import false_numbers, false_sentences
+from labs.summaries.script import UNRECORDED, Script, scripted
+from labs.summaries.sentences import false_sentences
+from labs.summaries.truth import Topic, Truth, false_numbers, omissions
 from support import nodes
 from support.clusters import Cluster, combined, wait_until
 from support.diagnoses import report_on
+from support.folders import ROOT
 from support.java_tools import JavaTools
 from support.producers import Identity, batch, fields_of
 
 STEPS = 40
-IN_PYTHON = [one for one in LIBRARIES if one != "java"]
-
-
-@contextlib.contextmanager
-def scripted(folder: Path, seed: int, libraries: Sequence[str] = IN_PYTHON) -> Iterator[Script]:
-    node = nodes.Kraftlab(folder, BROKER_SETTINGS | {"kraftlab.live.path": folder / "live"})
-    with node, contextlib.ExitStack() as stack:
-        script = Script(node, seed, libraries)
-        stack.callback(script.finish)
-        yield script
+NEED_A_CLUSTER = {"had no response yet", "got no response", "last seen at"}
 
 
 def true_report(script: Script, source: str = "broker") -> dict:
@@ -46,8 +37,24 @@ def true_report(script: Script, source: str = "broker") -> dict:
         return report if said == connected and has_offsets else None
 
     report = wait_until(settled, f"only {connected} are connected", interval=0.3)
-    assert [*false_sentences(report, truth), *false_numbers(report, truth, source)] == []
+    assert list(false_sentences(report, truth)) == []
+    if report["examined"]["whole"]:
+        assert [*omissions(report, truth), *false_numbers(report, truth, source)] == []
     return report
+
+
+def printed(*reports: dict) -> str:
+    return " ".join(
+        f"{one['title']} {one['text']}" for report in reports for one in report["clients"] + report["groups"]
+    )
+
+
+def phrases_in_the_sources() -> set[str]:
+    """The words between the placeholders of each text that a summary can be made of."""
+    code = "".join(file.read_text() for file in (ROOT / "labs/grader/diagnoses").glob("*_summaries.cc"))
+    code = re.sub(r'"\n\s*"', "", re.sub(r"(?m)(//|#include) .*", "", code))
+    parts = (part for text in re.findall(r'"([^"]*)"', code) if " " in text for part in re.split(r"{.*?}", text))
+    return {part.strip(" .,") for part in parts}
 
 
 @pytest.mark.parametrize(
@@ -55,11 +62,30 @@ def true_report(script: Script, source: str = "broker") -> dict:
 )
 def test_each_fact_equals_the_log_of_the_scripted_clients(number: int, tmp_path: Path) -> None:
     with scripted(tmp_path, number) as script:
-        for _ in range(STEPS):
+        for step in range(STEPS):
             script.step()
+            if step % 10 == 0:
+                script.random.choice(unusual.OPERATIONS)(script)
         true_report(script)
         if not script.truth.has_unrecorded_change:
             true_report(script, "recording")
+        script.flood()
+        for _ in range(STEPS // 8):
+            script.step()
+        true_report(script)
+
+
+def test_the_scripted_clients_reach_each_sentence(tmp_path: Path) -> None:
+    with scripted(tmp_path, 0) as script:
+        script.delete_topic(script.tool(), "orders", partitions=3)
+        for operation in unusual.OPERATIONS:
+            operation(script)
+
+        reports = [true_report(script), true_report(script, "recording")]
+        script.delete_topic(script.tool(), "refunds")
+        script.flood()
+        text = printed(*reports, true_report(script))
+    assert {phrase for phrase in phrases_in_the_sources() if phrase not in text} <= NEED_A_CLUSTER
 
 
 @pytest.mark.parametrize("library", LIBRARIES)
@@ -92,24 +118,6 @@ def test_offsets_and_lag_equal_those_of_kafka_consumer_groups(tmp_path: Path) ->
         assert compared > 0
 
 
-def test_a_fetch_that_waits_for_long_is_no_silence(tmp_path: Path) -> None:
-    with scripted(tmp_path, 0) as script:
-        script.wait()
-        time.sleep(5.5)  # after which a summary reports a silence
-        [waiter] = true_report(script)["clients"]
-        assert waiter["requests"] == {"Fetch": {"succeeded": 1, "pending": 1}}
-
-
-def test_a_subscription_that_matches_no_topic(tmp_path: Path) -> None:
-    with scripted(tmp_path, 0) as script:
-        script.new_client("classic", "billing").join("odrers", version=1)
-        fields = {"GroupId": "audit", "MemberId": "a", "RebalanceTimeoutMs": 60_000, "TopicPartitions": []}
-        script.new_client("regex", "audit").ask("ConsumerGroupHeartbeat", 1, **fields, SubscribedTopicRegex="odr.*")
-        texts = {one["client"]: one["text"] for one in true_report(script)["clients"]}
-        assert "`odrers` matches no topic" in texts["classic-0"]
-        assert "the pattern `odr.*`, which matches no topic" in texts["regex-1"]
-
-
 def test_a_sample_of_old_requests_gives_lower_bounds(tmp_path: Path) -> None:
     """The sample has the only write to `refunds`, but not the end of its transaction."""
     with scripted(tmp_path, 0) as script:
@@ -126,10 +134,7 @@ def test_a_sample_of_old_requests_gives_lower_bounds(tmp_path: Path) -> None:
 
         for topic in ["orders"] * 4 + ["refunds"] + ["orders"] * 8:
             transact(topic)
-        filler = RawClient(script.node, "adminclient-1")
-        for _ in range(220):
-            filler.ask("ListGroups", 4, StatesFilter=["x" * 30_000])
-        filler.close()
+        script.flood()
         transact("orders")
         script.await_recording()
         [summary] = report_on("--live", tmp_path / "live")["clients"]
@@ -153,14 +158,40 @@ def test_a_request_that_waits_for_a_majority(tmp_path: Path) -> None:
             return report()["quorum"] == [{"node": node, "leader": leader, "epoch": epoch} for node in parts]
 
         wait_until(agrees_with_the_tool, "each node has recorded the quorum's leader", interval=0.5)
+        topic, shop, till = Topic("orders", [[]]), RawClient(cluster[1], "shop"), RawClient(cluster[1], "till")
+        options = ["--bootstrap-server", cluster[1].bootstrap, "--create", "--topic", topic.name]
+        nodes.tool("kafka-topics.sh", *options, "--replica-assignment", "1:2:3", check=True)
+        browser, fields = RawClient(cluster[2], "browser"), {"Name": topic.name, "TopicId": uuid.UUID(int=0)}
+        browser.log.looked_up = [topic.name]
+        wait_until(lambda: outcome(browser.ask("Metadata", 12, Topics=[fields])) == "succeeded", "node 2 has the topic")
+        data = [{"Name": topic.name, "PartitionData": [{"Records": batch([b"x"])}]}]
+        writing = {"Acks": -1, "TimeoutMs": 600_000, "TopicData": data}
+        probe = RawClient(cluster[1], UNRECORDED)
+        wait_until(lambda: outcome(probe.ask("Produce", 9, **writing)) == "succeeded", "node 1 leads it")
+        asked = browser.log.requests["Metadata"]
+        wait_until(lambda: any(one["requests"] == {"Metadata": asked} for one in report()["clients"]), "recorded")
         cluster[2].kill()
         cluster[3].kill()
         wait_until(lambda: [one["leader"] for one in report()["quorum"]] == [None], "no leader", interval=0.5)
-        producer = RawClient(cluster[1], "shop")
-        producer.send("InitProducerId", 4, ProducerId=-1, ProducerEpoch=-1)
-        [summary] = wait_until(lambda: report()["clients"], "the request is recorded", interval=0.2)
-        producer.close()
-        assert summary["requests"] == {"InitProducerId": {"pending": 1}}
-        assert re.search(
-            "InitProducerId request has no response .* no leader of the controller quorum", summary["text"]
+        browser.close()
+        browser.log.is_exact = False
+        till.send("InitProducerId", 4, ProducerId=-1, ProducerEpoch=-1)
+        till.log.note_pending("InitProducerId")
+        till.log.overdue = "InitProducerId"
+        shop.send("Produce", 9, **writing)
+        shop.log.note_batch(topic, 0, 1, "pending")
+        truth = Truth(
+            cluster[1].bootstrap, False, topics={topic.name: topic}, clients=[browser.log, shop.log, till.log]
         )
+
+        def says(*phrases: str) -> None:
+            def with_phrases() -> dict | None:
+                found = report()
+                return found if found["quorum"] and all(phrase in printed(found) for phrase in phrases) else None
+
+            assert list(false_sentences(wait_until(with_phrases, f"{phrases}", interval=0.5), truth)) == []
+
+        says("had no response yet", "last seen at", "has no response after", "no leader of the controller quorum")
+        shop.close()
+        till.close()
+        says("got no response", "had no response after")

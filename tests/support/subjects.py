@@ -31,7 +31,7 @@ SUBJECTS = {
     "labs/cli": "labs/(?!solutions|mutants|slow_programs|engine|diagnoses)|systems/",
     "labs/console": "console/",
     "labs/drills": "drills/",
-    "labs/grader/diagnoses": "labs/diagnoses",
+    "labs/grader/diagnoses": "labs/(diagnose|summaries)|drills/diagnose",
     "labs/grader/model": "labs/(mutants|unlisted_programs)|released/",
     "labs/grader/proxy": "labs/(engine|tap)",
     "labs/grader/run": "labs/(mutants|own_broker|program_files|saved_files|slow_programs)",

@@ -6,6 +6,7 @@
 
 #include "labs/grader/diagnoses/catalog.h"
 #include "labs/grader/diagnoses/statuses.h"
+#include "protocol/api/02_list_offsets.h"
 #include "protocol/api/03_metadata.h"
 
 namespace kraftlab::diagnoses {
@@ -45,8 +46,18 @@ void note_request(const Traffic& traffic, const Fact& fact, ClientRun& run) {
   run.is_complete &= !exchange.cut || exchange.response;  // nothing shows its other batches
   ++run.requests[name][outcome_of(traffic, fact, traffic.errors[fact.frame - 1])];
   if (fact.answered_us == 0 && api != ApiKey::Produce && api != ApiKey::Fetch &&
-      api != ApiKey::JoinGroup && api != ApiKey::OffsetCommit) {
+      api != ApiKey::ShareFetch && api != ApiKey::JoinGroup && api != ApiKey::OffsetCommit) {
     run.unanswered = &fact;
+  }
+  if (const Fact* before =
+          api == ApiKey::Fetch ? std::exchange(run.fetches[fact.node], &fact) : nullptr;
+      before != nullptr && before->answered_us == 0 && !traffic.is_open(*before) &&
+      traffic.connection(fact).opened_us > before->arrived_us) {
+    run.given_up.push_back(before);
+  }
+  run.is_node |= is_from_node(exchange);
+  if (const auto asked = time_looked_up(exchange)) {
+    run.time_lookup = asked;
   }
   if (const auto request = request_in<kafka::MetadataRequest>(exchange)) {
     run.lookup = &exchange;
@@ -79,7 +90,7 @@ bool is_tool(const Activity& one, bool is_idle) {
   }
   const bool is_probe = one.role == Role::Unknown && run.topics.empty() && !run.unanswered &&
                         (run.lists_topics || run.library == Library::Unknown);
-  return !run.last->by_program() ||
+  return !run.last->by_program() || (is_idle && run.is_node) ||
          (is_idle && (run.administers || run.id.contains("admin") || is_probe));
 }
 
@@ -147,7 +158,7 @@ class ActivityReader {
       if (run == nullptr) {
         const Connection& connection = traffic_.connection(fact);
         Run*& last = latest[connection.client];
-        if (last == nullptr || (!connection.client.starts_with("process ") &&
+        if (last == nullptr || (!connection.origin.starts_with("process ") &&
                                 last->closed_us < connection.opened_us - second_us)) {
           last =
               &runs_.emplace_back(Run{{.id = fact.client_id, .opened_us = connection.opened_us}});
@@ -267,19 +278,36 @@ std::vector<Activity> activities_in(const Traffic& traffic) {
   return all;
 }
 
+std::optional<std::pair<std::string, int64_t>> time_looked_up(const Exchange& exchange) {
+  const auto request = request_in<kafka::ListOffsetsRequest>(exchange);
+  for (size_t i = 0; request && i < request->topics.size(); ++i) {
+    for (const auto& partition : request->topics[i].partitions) {
+      if (partition.timestamp >= 0) {
+        return std::pair(request->topics[i].name, partition.timestamp);
+      }
+    }
+  }
+  return std::nullopt;
+}
+
 Role role_in_name(const std::string& client_id) {
-  return client_id.contains("producer") ? Role::Producer
-         : client_id.contains("consumer") || client_id.starts_with("kafka-python-") ||
-                 client_id.starts_with("aiokafka-")
-             ? Role::Consumer
-             : Role::Unknown;
+  for (const std::string_view library : {"kafka-python-", "aiokafka-", "console-", ""}) {
+    if (client_id.starts_with(std::string(library) + "producer")) {
+      return Role::Producer;
+    }
+    if (client_id.starts_with(std::string(library) +
+                              (library.contains("kafka") ? "" : "consumer"))) {
+      return Role::Consumer;
+    }
+  }
+  return Role::Unknown;
 }
 
 std::string missing_response(const Traffic& traffic, const Fact& request) {
   const int64_t until_us = traffic.connected_until_us(request);
   const auto& states = all_at(traffic.quorums, request.node);
   const auto later = states.upper_bound(until_us);
-  return fmt::format(
+  return sentence(
       "Its {} request {} no response after {}.{}", kafka::name(traffic.api(request)),
       traffic.is_open(request) ? "has" : "had", duration(until_us - request.arrived_us),
       later != states.begin() && std::prev(later)->second.leader < 0

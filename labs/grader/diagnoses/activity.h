@@ -17,14 +17,18 @@ struct ClientRun {
   int64_t closed_us = 0;                          // INT64_MAX: it is connected
   std::map<std::string_view, Outcomes> requests;  // by API
   const Fact* last = nullptr;
-  const Fact* unanswered = nullptr;  // the last such request that no other fact reports
-  const Exchange* lookup = nullptr;  // its last Metadata request
-  std::set<std::string> topics;      // that it looked up by name, and did not use
-  std::string group;                 // the latest that it named
-  bool is_complete = true;           // no request of it can be missing
+  const Fact* unanswered = nullptr;    // the last such request that no other fact reports
+  const Exchange* lookup = nullptr;    // its last Metadata request
+  std::map<int, const Fact*> fetches;  // its last Fetch, by node
+  std::vector<const Fact*> given_up;   // Fetch requests without a response, before a reconnect
+  std::optional<std::pair<std::string, int64_t>> time_lookup;  // the last topic and timestamp
+  std::set<std::string> topics;  // that it looked up by name, and did not use
+  std::string group;             // the latest that it named
+  bool is_complete = true;       // no request of it can be missing
   bool has_heartbeats = false;
   bool lists_topics = false;
   bool administers = false;
+  bool is_node = false;
 
   bool has_sent(kafka::ApiKey api) const { return requests.contains(kafka::name(api)); }
 };
@@ -55,6 +59,9 @@ struct Activity {
 
 // Each request belongs to one. Connected clients come first, and then the newest.
 std::vector<Activity> activities_in(const Traffic& traffic);
+
+// Returns the topic and the timestamp if the request asks for the offset at a time.
+std::optional<std::pair<std::string, int64_t>> time_looked_up(const Exchange& exchange);
 
 // The default client IDs of Java and Python show a client's role.
 Role role_in_name(const std::string& client_id);

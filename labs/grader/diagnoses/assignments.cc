@@ -87,20 +87,20 @@ std::optional<Diagnosis> idle_member(const Traffic& traffic, const StableGroup& 
   Diagnosis one =
       Diagnosis("idle-member", info, "consumer_group.md", {member.join}, member.topics[0])
           .titled("Group {} has {} without a partition.", in_backticks(group.name),
-                  amount(idle_count, "member"))
+                  amount(exactly(idle_count), "member"))
           .saying(
               "It has {}, but {} {} only {}, and each partition goes to one member. An idle member "
               "takes over if another one stops. More partitions would give it work, but adding "
               "them moves keys for good.",
-              amount(count, "member"), list_of(member.topics),
+              amount(exactly(count), "member"), list_of(member.topics),
               member.topics.size() == 1 ? "has" : "have",
-              amount(std::ssize(group.owned), "partition"))
+              amount(exactly(std::ssize(group.owned)), "partition"))
           .with(Remedy::OwnGroup);
   if (is_uneven) {
     one.saying("Its topics have {}, but the assignor{} gave them to only {} of its {} members.{}",
-               amount(std::ssize(group.owned), "partition"),
+               amount(exactly(std::ssize(group.owned)), "partition"),
                member.assignor.empty() ? "" : ' ' + in_backticks(member.assignor),
-               count - idle_count, count,
+               exactly(count - idle_count), exactly(count),
                member.assignor == "range"
                    ? " It divides each topic separately, and begins with the same member each time."
                    : "");
@@ -115,7 +115,9 @@ std::optional<Diagnosis> idle_member(const Traffic& traffic, const StableGroup& 
 std::optional<Diagnosis> different_subscriptions(const Traffic& traffic, const StableGroup& group) {
   const Member& first = *group.members[0];
   for (const Member* other : group.members) {
-    if (!std::ranges::is_permutation(first.topics, other->topics)) {
+    // A pattern of the consumer protocol names no topics.
+    if (!first.topics.empty() && !other->topics.empty() &&
+        !std::ranges::is_permutation(first.topics, other->topics)) {
       const auto unowned = unowned_partition(traffic, group);
       return Diagnosis("different-subscriptions", unowned.has_value(), "consumer_group.md",
                        {first.join, other->join})
@@ -126,9 +128,9 @@ std::optional<Diagnosis> different_subscriptions(const Traffic& traffic, const S
               in_backticks(first.join.client_id), list_of(first.topics),
               in_backticks(other->join.client_id), list_of(other->topics),
               unowned
-                  ? fmt::format(
+                  ? sentence(
                         "The assignor gave partition {} of {} to no member, so nobody reads it.",
-                        unowned->second, in_backticks(unowned->first))
+                        exactly(unowned->second), in_backticks(unowned->first))
                   : "Whenever one of them starts or stops, the whole group rebalances.")
           .with(Remedy::OwnGroup);
     }
@@ -150,20 +152,26 @@ std::optional<Diagnosis> unassigned_partition(const Traffic& traffic, const Stab
   return Diagnosis("unassigned-partition", has_waiting_records, "rebalance.md",
                    {group.members[0]->join}, unowned->first)
       .titled("No member of group {} reads partition {} of {}.", in_backticks(group.name),
-              unowned->second, in_backticks(unowned->first))
+              exactly(unowned->second), in_backticks(unowned->first))
       .saying("{}", is_new ? "Partitions were added since the last rebalance. Restart a member to "
                              "assign them now."
-                           : "The last rebalance gave it to no member.");
+                           : "It is in no member's latest assignment.");
 }
 
-// The instances of one program have client ids that begin alike.
+// Empty if the ID may be made from a host's name or a random number, which say nothing of the job.
+std::string job_named(const std::string& client_id) {
+  const std::string stem = client_id.substr(0, client_id.find_last_not_of("-0123456789") + 1);
+  return stem.size() > 3 && stem.find_first_of("0123456789") == std::string::npos
+             ? stem.substr(0, 3)
+             : "";
+}
+
 std::optional<Diagnosis> shared_group(const Traffic& /*traffic*/, const StableGroup& group) {
-  constexpr size_t compared = 3;
   const Member& first = *group.members[0];
   for (const Member* other : group.members) {
-    const size_t shorter = std::min(first.join.client_id.size(), other->join.client_id.size());
-    if (first.partitions > 0 && other->partitions > 0 && shorter > compared &&
-        first.join.client_id.substr(0, compared) != other->join.client_id.substr(0, compared)) {
+    const std::set jobs = {std::string(), job_named(first.join.client_id),
+                           job_named(other->join.client_id)};
+    if (first.partitions > 0 && other->partitions > 0 && jobs.size() == 3) {
       return Diagnosis("shared-group", info, "consumer_group.md", {first.join, other->join})
           .titled("The clients {} share group {}.",
                   list_of({first.join.client_id, other->join.client_id}), in_backticks(group.name))
@@ -185,7 +193,8 @@ std::optional<Diagnosis> not_fetching(const Traffic& traffic, const StableGroup&
   };
   for (const Member* member : group.members) {
     // A member that works through its buffer needs no more records yet.
-    if (member->assigned_us > since_us || member->heard.arrived_us < since_us ||
+    if (member->assigned_us > since_us || traffic.recording.from_us > since_us ||
+        member->heard.arrived_us < since_us ||
         std::ranges::any_of(member->assignment, has_advanced)) {
       continue;
     }
@@ -207,8 +216,9 @@ std::optional<Diagnosis> not_fetching(const Traffic& traffic, const StableGroup&
             write.offset >= all_at(positions, place) && member->assignment.contains(place)) {
           return Diagnosis("not-fetching", info, "consumer.md", {write, member->join}, topic)
               .titled("A member of group {} owns partition {} of {}, but does not fetch it.",
-                      in_backticks(group.name), write.partition, in_backticks(topic))
-              .saying("Offset {} has waited for over {} s.", write.offset, patience_s);
+                      in_backticks(group.name), exactly(write.partition), in_backticks(topic))
+              .saying("Offset {} has waited for over {} s.", exactly(write.offset),
+                      exactly(patience_s));
         }
       }
     }

@@ -1,11 +1,6 @@
 #include "labs/grader/diagnoses/catalog.h"
 
-#include <fmt/chrono.h>
-#include <fmt/format.h>
-
 #include <algorithm>
-
-#include "labs/local/os/local_time.h"
 
 namespace kraftlab::diagnoses {
 namespace {
@@ -25,6 +20,7 @@ void remove_symptoms(Diagnoses& found) {
        {"commit-rejected", "no-commits", "stuck-consumer", "frequent-rebalances",
         "commit-off-by-one", "redelivered"}},
       {"persistent-error", {"closed-without-fetch"}},
+      {"slow-rebalance", {"closed-without-fetch"}},
       {"commit-ahead", {"offset-out-of-range"}},
       {"commit-off-by-one", {"stuck-consumer", "redelivered"}},
       {"no-commits", {"stuck-consumer", "redelivered", "frequent-rebalances"}},
@@ -60,7 +56,10 @@ void remove_symptoms(Diagnoses& found) {
 bool has_expired(const Traffic& traffic, const Diagnosis& one) {
   constexpr int64_t current_us = 600 * second_us;
   const Fact& last = one.proof.back();
-  return last.arrived_us < all_at(traffic.deleted_groups_us, one.group) ||
+  // A sample keeps the connections of a killed node for longer than those that show a later fix.
+  const bool is_stale = !traffic.has_all_since(last) && !traffic.is_open(last) &&
+                        !traffic.connection(last).has_recorded_end;
+  return is_stale || last.arrived_us < all_at(traffic.deleted_groups_us, one.group) ||
          (traffic.recording.is_live && traffic.age_us(last) > current_us &&
           traffic.exit_us(last) < traffic.recording.to_us - current_us);
 }
@@ -89,41 +88,6 @@ Diagnoses diagnose(const Traffic& traffic) {
     return std::pair(!one.is_problem, -one.proof.back().arrived_us);
   });
   return found;
-}
-
-std::string amount(int64_t count, const std::string& noun) {
-  if (count == 1 && noun == "time") {
-    return "once";
-  }
-  return fmt::format("{} {}{}", fmt::group_digits(count), noun,
-                     count == 1             ? ""
-                     : noun.ends_with("ch") ? "es"
-                                            : "s");
-}
-
-std::string series(const std::vector<std::string>& items, size_t listed_max) {
-  std::string text = items.empty() ? "nothing" : "";
-  for (size_t i = 0; i < std::min(items.size(), listed_max); ++i) {
-    text += (i == 0 ? "" : i + 1 == items.size() ? " and " : ", ") + items[i];
-  }
-  return items.size() > listed_max ? fmt::format("{} and {} more", text, items.size() - listed_max)
-                                   : text;
-}
-
-std::string list_of(const std::vector<std::string>& names) {
-  std::vector<std::string> quoted(names.size());
-  std::ranges::transform(names, quoted.begin(), in_backticks);
-  return series(quoted);
-}
-
-std::string duration(int64_t span_us) {
-  return span_us < 1000        ? "less than 1 ms"
-         : span_us < second_us ? fmt::format("{} ms", span_us / 1000)
-                               : fmt::format("{:.1f} s", static_cast<double>(span_us) / second_us);
-}
-
-std::string clock_time(int64_t time_us) {
-  return fmt::format("{:%T}", local_time(time_us / second_us));
 }
 
 }  // namespace kraftlab::diagnoses

@@ -7,12 +7,11 @@
 //
 // A text says what happened. It names a cause and a remedy only if the evidence excludes the other
 // causes. The latest evidence about a subject decides, so a diagnosis goes away once it is fixed.
+// The absence of a request proves something only where Traffic::has_all_since() holds.
 #pragma once
 
-#include <fmt/format.h>
-
-#include "labs/grader/diagnoses/names.h"     // IWYU pragma: export
-#include "labs/grader/diagnoses/remedies.h"  // IWYU pragma: export
+#include "labs/grader/diagnoses/remedies.h"   // IWYU pragma: export
+#include "labs/grader/diagnoses/sentences.h"  // IWYU pragma: export
 #include "labs/grader/diagnoses/tool_command.h"
 #include "labs/grader/diagnoses/traffic.h"
 
@@ -45,12 +44,12 @@ struct Diagnosis {
   bool is_past = false;          // it only explains an earlier request
 
   template <class... Args>
-  Diagnosis& titled(fmt::format_string<Args...> sentence, Args&&... args) {
-    return set(title, fmt::format(sentence, std::forward<Args>(args)...));
+  Diagnosis& titled(fmt::format_string<Args...> words, Args&&... args) {
+    return set(title, sentence(words, std::forward<Args>(args)...));
   }
   template <class... Args>
-  Diagnosis& saying(fmt::format_string<Args...> sentences, Args&&... args) {
-    return set(text, fmt::format(sentences, std::forward<Args>(args)...));
+  Diagnosis& saying(fmt::format_string<Args...> words, Args&&... args) {
+    return set(text, sentence(words, std::forward<Args>(args)...));
   }
   Diagnosis& with(Remedy value) { return set(remedy, value); }
   Diagnosis& with(const ToolCommand& value) { return set(command, value); }
@@ -77,11 +76,5 @@ void diagnose_progress(const Traffic& traffic, Diagnoses& found);
 void diagnose_rejections(const Traffic& traffic, Diagnoses& found);
 void diagnose_topics(const Traffic& traffic, Diagnoses& found);
 void diagnose_writes(const Traffic& traffic, Diagnoses& found);
-
-std::string amount(int64_t count, const std::string& noun);  // "1 record", "3 records"
-std::string list_of(const std::vector<std::string>& names);  // the first few, in backticks
-std::string series(const std::vector<std::string>& items, size_t listed_max = 4);  // "a, b and c"
-std::string duration(int64_t span_us);
-std::string clock_time(int64_t time_us);
 
 }  // namespace kraftlab::diagnoses

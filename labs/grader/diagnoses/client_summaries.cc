@@ -1,4 +1,4 @@
-#include <fmt/ranges.h>
+#include <fmt/chrono.h>
 
 #include <algorithm>
 #include <functional>
@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "labs/grader/diagnoses/summaries.h"
+#include "labs/local/os/local_time.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/record_batch.h"
 
@@ -21,15 +22,6 @@ constexpr std::array<std::string_view, 11> library_names = {
     "",         "",        "librdkafka", "librdkafka", "Java",    "kafka-python",
     "aiokafka", "KafkaJS", "Sarama",     "kafka-go",   "franz-go"};
 
-std::string records_text(const Bounds& records) {
-  const std::string low = amount(records.low, "record");
-  return records.is_exact() ? low
-         : records.has_high ? fmt::format("between {} and {}", fmt::group_digits(records.low),
-                                          amount(records.high, "record"))
-         : records.low > 0  ? "at least " + low
-                            : "an unknown number of records";
-}
-
 // Writes one client's facts, each as numbers and as a sentence.
 struct ClientWriter {
   const Traffic& traffic;
@@ -37,9 +29,13 @@ struct ClientWriter {
   const std::map<Place, int64_t>& ends;
   Summary out = {};
 
-  std::string at_least() const { return one.run.is_complete ? "" : "at least "; }
+  Bounds count_of(int64_t seen) const { return counted(seen, one.run.is_complete); }
+  // Requests that were not examined may have used more partitions.
+  std::string name_of(const TopicKey& key, const std::set<int32_t>& partitions) const {
+    return one.run.is_complete ? part_of(traffic, key, partitions) : in_backticks(key.first);
+  }
 
-  void add_outcomes(const Outcomes& counts, const std::string& noun) {
+  void add_outcomes(const Outcomes& counts, const std::string& noun, bool is_complete) {
     static const std::map<std::string_view, std::string_view> phrases = {
         {"pending", "had no response yet"},
         {"abandoned", "got no response"},
@@ -47,132 +43,87 @@ struct ClientWriter {
         {"aborted", "belonged to an aborted transaction"},
         {"unfinished", "belonged to a transaction with no recorded end"}};
     for (const auto& [outcome, count] : counts) {
-      if (outcome != "succeeded") {
-        out.add("{} {}.", amount(count, noun),
+      // A killed broker may have sent a response that it did not record.
+      if (outcome != "succeeded" && (outcome != "abandoned" || one.run.is_complete)) {
+        std::string subject = amount(counted(count, is_complete), noun);
+        subject[0] = subject[0] == 'a' ? 'A' : subject[0];
+        out.add("{} {}.", subject,
                 phrases.contains(outcome) ? std::string(phrases.at(outcome))
-                                          : fmt::format("got {}", outcome));
+                                          : sentence("got {}", outcome));
       }
     }
   }
 
-  void add_position(const TopicKey& key, const Fetched& got, int64_t silence_us) {
+  void add_positions(const TopicKey& key, const Fetched& got) {
     std::vector<std::string> behind;
-    std::vector<int64_t> offsets;
+    std::set<int32_t> at_end;
     for (const auto& [partition, at] : got.positions) {
       const Place place(key.first, partition);
       const auto owns = [&](auto* own) {
         return own->partitions < 0 || own->assignment.contains(place);
       };
-      if (!one.members.empty() && std::ranges::none_of(one.members, owns)) {
+      if (at.unrecorded_to > 0 || at.last->error > 0 || !ends.contains(place) ||
+          (!one.members.empty() && std::ranges::none_of(one.members, owns))) {
         continue;
       }
-      if (at.unrecorded_to > 0 || at.last->error > 0 || !ends.contains(place)) {
-        return;
-      }
-      if (offsets.emplace_back(at.offset) != ends.at(place)) {
-        behind.push_back(fmt::format("offset {} of partition {} (end {})", at.offset, partition,
-                                     ends.at(place)));
+      if (at.offset == ends.at(place)) {
+        at_end.insert(partition);
+      } else {
+        behind.push_back(sentence("offset {} of partition {} (end {})", exactly(at.offset),
+                                  exactly(partition), exactly(ends.at(place))));
       }
     }
-    const bool is_waiting = silence_us < (behind.empty() ? second_us : 1);
-    if (!offsets.empty()) {
-      out.add("It {} at {}.",
-              one.run.closed_us != INT64_MAX ? "stopped fetching"
-              : is_waiting                   ? "waits"
-                                             : "is",
-              behind.empty() ? "the end, " + numbered("offset", offsets)
-                             : series(behind, detailed_max));
+    if (!at_end.empty()) {
+      out.add("It reached the end of {}.", part_of(traffic, key, at_end));
+    }
+    if (!behind.empty()) {
+      out.add("It got as far as {}.", series(behind, detailed_max));
     }
   }
 
   void add_fetches(const TopicKey& key, const Fetched& got, const Bounds& records) {
-    std::map<uint64_t, const Fetch*> latest;  // by frame
-    for (const Position& at : std::views::values(got.positions)) {
-      latest[at.last->frame] = at.last;
-    }
-    int64_t asked_us = 0;
-    for (const Fetch* fetch : std::views::values(latest)) {
-      asked_us = std::max(asked_us, traffic.last_asked_us(*fetch));
-    }
-    const Fetch& last = *latest.rbegin()->second;
-    const std::string start =
-        got.positions.size() > 1
-            ? ""
-            : fmt::format(", from offset {}",
-                          got.delivery != nullptr ? got.first_delivery->offset : last.offset);
-    if (const auto asked = std::views::keys(got.positions); got.delivery == nullptr) {
-      out.add("For {}, it fetched {}{}, and got no record.",
-              duration(asked_us - got.first->arrived_us),
-              part_of(traffic, key, {asked.begin(), asked.end()}), start);
-    } else {
-      out.add("It fetched {} of {}{}.", records_text(records),
-              part_of(traffic, key, got.partitions), start);
+    const auto asked = std::views::keys(got.positions);
+    const Fetch* first =
+        got.delivery != nullptr ? got.first_delivery : got.positions.begin()->second.last;
+    out.add("It fetched {} of {}{}.", amount(records, "record"),
+            name_of(key, {asked.begin(), asked.end()}),
+            asked.size() == 1 && one.run.is_complete
+                ? sentence(", from offset {}", exactly(first->offset))
+                : "");
+    if (got.delivery != nullptr) {
       const auto response = traffic.response_to(*got.delivery);
       const auto batch = kafka::BatchView::at_front_of(response.records.bytes);
       if (batch && batch->codec_id() > 0 && batch->codec()) {
-        out.add("The last response was compressed with {}.", kafka::name(*batch->codec()));
+        out.add("It received a batch that was compressed with {}.", kafka::name(*batch->codec()));
       }
     }
     if (got.aborted > 0) {
-      out.add("The responses also had {}.", amount(got.aborted, "aborted record"));
+      out.add("The responses also had {}.",
+              amount(counted(got.aborted, records.is_exact()), "aborted record"));
     }
-    const int64_t silence_us = std::min(one.run.closed_us, traffic.recording.to_us) - asked_us;
-    if (key.second != INT64_MAX) {
+    if (key.second != INT64_MAX || !(one.run.is_complete || traffic.is_open(*first))) {
       return;
     }
-    if (last.error > 0) {
-      out.add("Its last Fetch got {}.", kafka::name(static_cast<kafka::ErrorCode>(last.error)));
+    const auto failed =
+        std::ranges::find_if(got.positions, [](auto& at) { return at.second.last->error > 0; });
+    if (failed != got.positions.end()) {
+      out.add("Its last Fetch of partition {} got {}.", exactly(failed->first),
+              kafka::name(static_cast<kafka::ErrorCode>(failed->second.last->error)));
     }
-    add_position(key, got, silence_us);
-    if (silence_us > 5 * second_us && asked_us >= traffic.recording.from_us) {
-      out.add("It did not fetch that topic in the last {} of its connection.",
-              duration(silence_us));
-    }
-  }
-
-  void add_keys(const Sent& sent) {
-    constexpr size_t sampled_max = 2000;
-    std::set<std::string> keys;
-    int64_t sampled = 0;
-    int64_t keyless = 0;
-    for (const Write* write : sent.writes | std::views::take(sampled_max)) {
-      for (const auto& [key, value] : sample_of(*write, sampled_max / sent.writes.size())) {
-        ++sampled;
-        keyless += key ? 0 : 1;
-        if (key) {
-          keys.insert(*key);
-        }
-      }
-    }
-    if (sampled > 1) {
-      out.add("{} {}{}.",
-              sampled < sent.records.low || !sent.records.has_high ? "A sample has" : "They have",
-              keys.empty()       ? "no key"
-              : keys.size() == 1 ? "the key " + in_backticks(*keys.begin())
-                                 : amount(std::ssize(keys), "distinct key"),
-              keys.empty() || keyless == 0 ? ""
-                                           : fmt::format(", except for {} without a key", keyless));
-    }
+    add_positions(key, got);
   }
 
   void add_writes(const TopicKey& key, const Sent& sent, const Bounds& records) {
     std::set<int32_t> partitions;
-    for (const Write* write : sent.writes) {
-      partitions.insert(write->partition);
+    std::ranges::transform(sent.writes, std::inserter(partitions, partitions.end()),
+                           &Write::partition);
+    out.add("It sent {} in {} to {}.", amount(records, "record"),
+            amount(count_of(std::ssize(sent.writes)), "batch"), name_of(key, partitions));
+    if (one.run.is_complete && all_at(sent.batches, "succeeded") == std::ssize(sent.writes)) {
+      out.add("All were acknowledged.");
     }
-    const auto [first, last] = std::ranges::minmax(sent.writes, {}, &Write::arrived_us);
-    const int64_t span_us = last->arrived_us - first->arrived_us;
-    out.add("It sent {} in {}{}{} to {}.", records_text(records), at_least(),
-            amount(std::ssize(sent.writes), "batch"),
-            span_us >= 1000 ? " over " + duration(span_us) : "", part_of(traffic, key, partitions));
-    add_keys(sent);
-    if (all_at(sent.batches, "succeeded") == std::ssize(sent.writes)) {
-      out.add("All {}were acknowledged.", one.run.is_complete ? "" : "of those ");
-    } else if (!sent.batches.contains("without_acks")) {
-      out.add("That includes any retries.");
-    }
-    add_outcomes(sent.batches, "batch");
-    add_outcomes(sent.in_transactions, "record");
+    add_outcomes(sent.batches, "batch", one.run.is_complete);
+    add_outcomes(sent.in_transactions, "record", records.is_exact());
   }
 
   // Calls `describe` for the first few topics, and returns the numbers of all.
@@ -188,12 +139,13 @@ struct ClientWriter {
       if (all.size() <= detailed_max) {
         std::invoke(describe, this, key, use, records);
         if (key.second != INT64_MAX) {
-          out.add("By {}, {} had been deleted.", clock_time(key.second), in_backticks(key.first));
+          out.add("That topic was deleted later.");
         }
       }
     }
     if (all.size() > detailed_max) {
-      out.add("The JSON has {}.", amount(std::ssize(all) - int64_t{detailed_max}, "more topic"));
+      out.add("The JSON has {}.",
+              amount(count_of(std::ssize(all) - int64_t{detailed_max}), "more topic"));
     }
     return all;
   }
@@ -213,21 +165,43 @@ struct ClientWriter {
   }
 
   void add_commits() {
-    std::set<Place> places;
-    std::vector<int64_t> offsets;
-    for (const Commit* commit : one.accepted) {
-      places.emplace(commit->topic, commit->partition);
-      if (offsets.empty() || offsets.back() != commit->offset) {
-        offsets.push_back(commit->offset);
-      }
+    if (!one.accepted.empty()) {
+      const Commit& last = *one.accepted.back();
+      const bool is_one_place = std::ranges::all_of(one.accepted, [&](const Commit* commit) {
+        return commit->topic == last.topic && commit->partition == last.partition;
+      });
+      out.add("It committed {}{}.", amount(count_of(one.commits.at("succeeded")), "time"),
+              is_one_place && one.run.is_complete
+                  ? sentence(", last offset {}", exactly(last.offset))
+                  : "");
     }
-    if (!offsets.empty()) {
-      out.add("It committed {}{}{}.", at_least(), amount(one.commits.at("succeeded"), "time"),
-              places.size() > 1    ? ""
-              : offsets.size() > 4 ? fmt::format(", last offset {}", offsets.back())
-                                   : ": " + numbered("offset", offsets));
+    add_outcomes(one.commits, "commit", one.run.is_complete);
+  }
+
+  // What a consumer has not done, or did besides reading.
+  void add_consumer_requests(bool is_idle) {
+    const ClientRun& run = one.run;
+    if (const auto& asked = run.time_lookup) {
+      out.add("It looked up {} at the timestamp {}, which is {:%F %T}.", in_backticks(asked->first),
+              exactly(asked->second), local_time(asked->second / 1000));
     }
-    add_outcomes(one.commits, "commit");
+    if (!run.is_complete || is_idle) {
+      return;
+    }
+    if (const auto last = run.given_up.empty() ? std::nullopt
+                                               : request_in<kafka::FetchRequest>(
+                                                     traffic.exchange(*run.given_up.back()))) {
+      out.add(
+          "{} got no response before it connected again. The last one let the broker wait for up "
+          "to {} ms.",
+          amount(exactly(std::ssize(run.given_up)), "Fetch request"), exactly(last->max_wait_ms));
+    }
+    if (!run.has_heartbeats && one.members.empty() && !one.fetched.empty()) {
+      out.add("It joined no group.");
+    }
+    if (!run.has_sent(ApiKey::Fetch) || (one.commits.empty() && !one.group.empty())) {
+      out.add("It sent no {}.", run.has_sent(ApiKey::Fetch) ? "commit" : "Fetch");
+    }
   }
 
   // Of a client that has not reached its work.
@@ -236,30 +210,25 @@ struct ClientWriter {
     std::vector<std::string> requests;
     for (const auto& [api, outcomes] : run.requests) {
       const auto counts = std::views::values(outcomes);
-      requests.push_back(
-          fmt::format("{} {}", std::accumulate(counts.begin(), counts.end(), int64_t{0}), api));
+      requests.push_back(sentence(
+          "{} {}", count_of(std::accumulate(counts.begin(), counts.end(), int64_t{0})), api));
     }
     out.add("Its requests were {}.", series(requests, requests.size()));
     for (const std::string& topic : run.topics | std::views::take(detailed_max)) {
       const int32_t count = traffic.partition_count(topic);
       out.add("It looked up {}{}.", in_backticks(topic),
-              count > 0                    ? fmt::format(", whose last partition is {}", count - 1)
+              count > 0 ? sentence(", whose last partition is {}", exactly(count - 1))
               : is_missing(traffic, topic) ? ", which matches no topic now"
                                            : "");
     }
     if (run.topics.size() > detailed_max) {
-      out.add("It looked up {} topics in all.", run.topics.size());
-    }
-    if (!run.has_heartbeats && !run.has_sent(ApiKey::Fetch) &&
-        (one.role == Role::Consumer || !run.has_sent(ApiKey::Produce))) {
-      out.add("It never {}.", one.role == Role::Consumer ? "joined a group or fetched"
-                                                         : "sent or fetched a record");
+      out.add("It looked up {} in all.", amount(count_of(std::ssize(run.topics)), "topic"));
     }
     const auto told =
         run.lookup != nullptr ? response_in<kafka::MetadataResponse>(*run.lookup) : std::nullopt;
     const std::string address =
         told && !told->brokers.empty()
-            ? fmt::format("{}:{}", told->brokers[0].host, told->brokers[0].port)
+            ? sentence("{}:{}", told->brokers[0].host, exactly(told->brokers[0].port))
             : "";
     if (!address.empty() && !traffic.reachable.contains(address)) {
       out.add("The broker told it to connect to {}.", in_backticks(address));
@@ -276,9 +245,9 @@ struct ClientWriter {
                                              traffic.cluster.nodes.contains(run.last->node) ||
                                              traffic.age_us(*run.last) < 5 * second_us));
     const char* role = role_names.at(std::to_underlying(one.role));
-    const std::string title = fmt::format(
+    const std::string title = sentence(
         "{} {}{}{}, {}{}", role, in_backticks(run.id),
-        library.empty() ? "" : fmt::format(" ({})", library),
+        library.empty() ? "" : sentence(" ({})", library),
         one.group.empty() ? "" : ", group " + in_backticks(one.group),
         !is_known ? "last seen at " + clock_time(run.last->arrived_us)
         : is_open ? "connected"
@@ -293,7 +262,9 @@ struct ClientWriter {
                  {"complete", run.is_complete},
                  {"requests", run.requests},
                  {"commits", one.commits}};
-    out.text = run.is_complete ? "" : "This covers only the requests that were examined.";
+    if (!run.is_complete) {
+      out.add("This covers only the requests that were examined.");
+    }
   }
 };
 
@@ -307,47 +278,32 @@ Summary client_summary(const Traffic& traffic, const Activity& one,
   ClientWriter writer{traffic, one, ends};
   Summary& out = writer.out;
   writer.add_title();
-  add_members(traffic, one, out);
+  out.facts["members"] = members_json(one);
+  if (one.members.size() == 1) {
+    add_subscription(traffic, one, out);
+  }
   out.facts["fetched"] = writer.add_topics(one.fetched, &ClientWriter::add_fetches);
   out.facts["sent"] = writer.add_topics(one.sent, &ClientWriter::add_writes);
   if (is_idle) {
     writer.add_requests();
-  } else if (one.role == Role::Consumer) {
-    if (!run.topics.empty() && !run.has_sent(ApiKey::Produce)) {
-      out.add("It looked up {} without fetching.", list_of({run.topics.begin(), run.topics.end()}));
-    }
-    if (!run.has_sent(ApiKey::Fetch) || (one.commits.empty() && !one.group.empty())) {
-      out.add("It sent no {}.", run.has_sent(ApiKey::Fetch) ? "commit" : "Fetch");
-    }
+  }
+  if (is_idle || one.role == Role::Consumer) {
+    writer.add_consumer_requests(is_idle);
   }
   writer.add_commits();
-  if (one.members.size() == 1) {
-    add_member_state(traffic, one, *one.members[0], out);
-  }
-  if (run.unanswered != nullptr &&
-      (is_idle ||
-       traffic.connected_until_us(*run.unanswered) - run.unanswered->arrived_us > second_us)) {
+  if (run.unanswered != nullptr && run.is_complete &&
+      traffic.connected_until_us(*run.unanswered) - run.unanswered->arrived_us > second_us) {
     out.add("{}", missing_response(traffic, *run.unanswered));
   }
+  if (one.members.size() > 1) {
+    out.add("It joined as {}, and the rest is about the latest one.",
+            amount(writer.count_of(std::ssize(one.members)), "member"));
+    add_subscription(traffic, one, out);
+  }
+  if (!one.members.empty()) {
+    add_member_state(traffic, one, out);
+  }
   return std::move(out);
-}
-
-std::string likeness_of(const Activity& one) {
-  std::string key =
-      fmt::format("{} {} {} {:?} {} {} {} {}", std::to_underlying(one.role),
-                  std::to_underlying(one.run.library), one.run.closed_us == INT64_MAX, one.group,
-                  one.commits, one.run.topics, one.run.is_complete, one.run.unanswered != nullptr);
-  for (const Member* member : one.members) {
-    key += fmt::format(" {} {} {} {} {}", member->topics, member->partitions, member->is_joining(),
-                       member->has_left(), member->is_removed());
-  }
-  for (const auto& [topic, got] : one.fetched) {
-    key += fmt::format(" {} {} {} {}", topic, got.records.low, got.records.high, got.aborted);
-  }
-  for (const auto& [topic, sent] : one.sent) {
-    key += fmt::format(" {} {} {} {}", topic, sent.records.low, sent.batches, sent.in_transactions);
-  }
-  return key;
 }
 
 }  // namespace kraftlab::diagnoses

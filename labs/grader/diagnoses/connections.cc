@@ -205,8 +205,8 @@ std::optional<Diagnosis> lost_client(const Traffic& traffic,
               "It reached the listener {} from {}, and was told to connect there. Instead, it "
               "asked {} more times in {} s. If it cannot reach that address, correct "
               "`advertised.listeners`, or give its network a listener of its own.",
-              in_backticks(connection.listener), in_backticks(connection.host), lost->retries,
-              lost->for_ms / 1000);
+              in_backticks(connection.listener), in_backticks(connection.host),
+              exactly(lost->retries), exactly(lost->for_ms / 1000));
     }
     if (&exchange == connection.exchanges.back() && !connection.is_open()) {
       clients.on_disconnect(fact->connection, question.client);
@@ -227,7 +227,8 @@ void lost_clients(const Traffic& traffic, Diagnoses& found) {
     if (api == ApiKey::Produce || api == ApiKey::Fetch) {
       proof = &fact;
       unproven.erase(route);
-    } else if (proof == nullptr || (proof->node == fact.node && !is_same_broker(*proof, fact))) {
+    } else if (traffic.has_all_since(fact) &&
+               (proof == nullptr || (proof->node == fact.node && !is_same_broker(*proof, fact)))) {
       unproven[route].push_back(&fact);
     }
   }

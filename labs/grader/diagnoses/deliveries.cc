@@ -36,21 +36,26 @@ std::optional<Diagnosis> open_transaction(const Reader& reader) {
       return write.partition == fetch->partition && write.offset == position;
     });
     const bool is_known = first != writes.end();
-    if (is_known ? has_transaction_ended(traffic, *first) : !traffic.is_open(*fetch)) {
+    // The first write may have left the recording, but then the reader has seen it for long.
+    const Fetch& oldest = **std::ranges::find_if(readings.back().fetches, [&](const Fetch* one) {
+      return one == fetch || (one->offset == position && one->high_watermark > position);
+    });
+    if ((is_known ? has_transaction_ended(traffic, *first) : !traffic.is_open(*fetch)) ||
+        traffic.age_us(is_known ? Fact(*first) : Fact(oldest)) < stuck_us) {
       continue;
     }
-    return Diagnosis("open-transaction", is_known && traffic.age_us(*first) > stuck_us,
-                     "transactions.md",
+    return Diagnosis("open-transaction", problem, "transactions.md",
                      is_known ? std::vector<Fact>{*first, *fetch} : std::vector<Fact>{*fetch})
         .titled("{} waits for an open transaction in {}.", reader.name(),
                 in_backticks(reader.topic))
         .saying(
-            "The transaction{} began at offset {} of partition {}. A `read_committed` consumer "
-            "gets nothing from there on, which holds back {}. Commit or abort the transaction. If "
+            "The transaction{} began at offset {} of partition {}, and a `read_committed` consumer "
+            "gets nothing from there on. Commit or abort the transaction. If "
             "its producer has exited, start it again with the same `transactional.id`, or wait for "
-            "`transaction.timeout.ms`.",
-            is_known ? " of " + in_backticks(first->transactional_id) : "", position, partition,
-            amount(fetch->high_watermark - position, "offset"));
+            "`transaction.timeout.ms`. `kafka-transactions.sh` can `list` it, and end it with "
+            "`forceTerminateTransaction`.",
+            is_known ? " of " + in_backticks(first->transactional_id) : "", exactly(position),
+            exactly(partition));
   }
   return std::nullopt;
 }
@@ -58,8 +63,8 @@ std::optional<Diagnosis> open_transaction(const Reader& reader) {
 // Returns the Fetch of the reader's latest start that returned the write's first record, or null.
 const Fetch* delivery_of(const Reader& reader, const Write& write) {
   const auto& readings = all_at(reader.partitions, write.partition);
-  if (readings.empty() || readings.back().delivery == nullptr ||
-      write.offset < readings.back().lowest || write.offset >= readings.back().delivery->next) {
+  if (readings.empty() || write.offset < readings.back().lowest ||
+      write.offset >= reader.fetched_until(readings.back())) {
     return nullptr;
   }
   const auto& fetches = readings.back().fetches;
@@ -72,7 +77,7 @@ std::optional<Diagnosis> aborted_records(const Reader& reader) {
   const Traffic& traffic = reader.traffic;
   const Write* aborted = nullptr;
   const Fetch* fetch = nullptr;
-  bool has_others = false;
+  bool has_others = !traffic.is_whole() || !traffic.has_all_batches(reader.topic);
   for (const Write& write : all_at(traffic.writes, reader.topic)) {
     if (write.transactional_id.empty() || write.arrived_us < traffic.recording.from_us ||
         traffic.end_of(write) == Transaction::End::Committed ||
@@ -97,7 +102,8 @@ std::optional<Diagnosis> aborted_records(const Reader& reader) {
       .saying(
           "The producer {} wrote offset {} of partition {}, and did not commit. Aborted records "
           "stay in the log, and only a `read_committed` consumer skips them.",
-          in_backticks(aborted->transactional_id), aborted->offset, aborted->partition)
+          in_backticks(aborted->transactional_id), exactly(aborted->offset),
+          exactly(aborted->partition))
       .with(skips ? Remedy::None : Remedy::ReadCommitted);
 }
 
@@ -134,9 +140,9 @@ std::optional<Diagnosis> slow_fetch(const Reader& reader) {
           delay_us > noticeable_us) {
         return Diagnosis("slow-fetch", info, "consumer.md", {*fetch})
             .titled("{} waited {} ms for a record that was already in {}.", reader.name(),
-                    delay_us / 1000, in_backticks(reader.topic))
+                    exactly(delay_us / 1000), in_backticks(reader.topic))
             .saying("Its Fetch requests tell the broker to wait for {} bytes, for up to {} ms.",
-                    request->min_bytes, request->max_wait_ms)
+                    exactly(request->min_bytes), exactly(request->max_wait_ms))
             .with(Remedy::FetchSooner);
       }
     }
@@ -147,7 +153,8 @@ std::optional<Diagnosis> slow_fetch(const Reader& reader) {
 std::optional<Diagnosis> unread_partitions(const Reader& reader) {
   const Traffic& traffic = reader.traffic;
   const Reading& reading = reader.any();
-  if (reader.is_subscribed() || reader.restores_state()) {
+  if (reader.is_subscribed() || reader.restores_state() ||
+      !traffic.has_all_since(reading.first())) {
     return std::nullopt;
   }
   const int64_t until_us = traffic.connected_until_us(reading.last()) - 2 * second_us;
@@ -157,8 +164,9 @@ std::optional<Diagnosis> unread_partitions(const Reader& reader) {
         std::ranges::none_of(traffic.readings.at(reader.topic), reads_it)) {
       return Diagnosis("unread-partitions", info, "partition.md", {write, reading.first()})
           .titled("{} reads only {} of {}.", reader.name(),
-                  amount(std::ssize(reader.partitions), "partition"), in_backticks(reader.topic))
-          .saying("Partition {} has records, too, and no consumer fetches them.", write.partition)
+                  amount(exactly(std::ssize(reader.partitions)), "partition"),
+                  in_backticks(reader.topic))
+          .saying("Partition {} has records, too.", exactly(write.partition))
           .with(Remedy::Subscribe);
     }
   }
@@ -175,8 +183,8 @@ std::optional<Diagnosis> shared_partition(const Reader& reader) {
         !reader.restores_state()) {
       return Diagnosis("shared-partition", info, "consumer_group.md",
                        {*other.delivery, *last.delivery})
-          .titled("{} has two consumers that read partition {} of {}.", reader.name(), partition,
-                  in_backticks(reader.topic))
+          .titled("{} has two consumers that read partition {} of {}.", reader.name(),
+                  exactly(partition), in_backticks(reader.topic))
           .saying("They assign their own partitions, so the group does not divide the work.")
           .with(Remedy::Subscribe);
     }
@@ -184,17 +192,30 @@ std::optional<Diagnosis> shared_partition(const Reader& reader) {
   return std::nullopt;
 }
 
-// Returns -1 if it is not known.
-int64_t active_segment_of(const Traffic& traffic, const Write& write) {
+// Why compaction has kept `older`. Empty unless the recording excludes the other causes.
+std::string why_not_compacted(const Traffic& traffic, const Write& older, const Write& newer) {
+  const int64_t lag_ms = traffic.number_setting(older.topic, "min.compaction.lag.ms");
+  if (lag_ms > 0 && newer.timestamp_ms > traffic.recording.to_us / 1000 - lag_ms) {
+    return sentence(
+        "With `min.compaction.lag.ms={}`, compaction ignores a segment until its records are that "
+        "old.",
+        exactly(lag_ms));
+  }
+  const auto& state = all_at(traffic.partition_states, {older.topic, older.partition});
+  const int64_t cleaned = all_at(state.logs, state.leader).second.compacted_to;
   for (const Event& event : traffic.model.events | std::views::reverse) {
     const auto* layout = std::get_if<kafka::evidence::PartitionLayout>(&event.state);
     if (layout != nullptr && event.time_us >= traffic.recording.from_us &&
-        !layout->segments.empty() && layout->partition.topic == write.topic &&
-        layout->partition.partition == write.partition) {
-      return layout->segments.back();
+        !layout->segments.empty() && layout->partition.topic == older.topic &&
+        layout->partition.partition == older.partition) {
+      const int64_t active = layout->segments.back();
+      return newer.offset < active || (layout->segments.size() > 1 && cleaned < active)
+                 ? ""
+                 : "The newer record is in the active segment, which compaction ignores. A segment "
+                   "closes at the first write after `segment.ms`, or at `segment.bytes`.";
     }
   }
-  return -1;
+  return "";
 }
 
 std::optional<Diagnosis> not_compacted(const Reader& reader) {
@@ -216,16 +237,14 @@ std::optional<Diagnosis> not_compacted(const Reader& reader) {
       if (fetch == nullptr) {
         continue;
       }
-      if (const int64_t active = active_segment_of(traffic, write);
-          active < 0 || newer->second->offset < active) {
+      const std::string cause = why_not_compacted(traffic, write, *newer->second);
+      if (cause.empty()) {
         return std::nullopt;
       }
       return Diagnosis("not-compacted", info, "compaction.md", {write, *fetch})
           .titled("{} received an older value of the key {} from the compacted topic {}.",
                   reader.name(), in_backticks(key.value_or("")), in_backticks(reader.topic))
-          .saying(
-              "The newer record is in the active segment, which compaction ignores. A segment "
-              "closes at the first write after `segment.ms`, or at `segment.bytes`.");
+          .saying("{}", cause);
     }
   }
   return std::nullopt;
@@ -240,7 +259,7 @@ std::optional<Diagnosis> not_deleted(const Reader& reader) {
     if (const Fetch* fetch = is_expired ? delivery_of(reader, write) : nullptr) {
       return Diagnosis("not-deleted", info, "retention.md", {write, *fetch})
           .titled("{} received a record of {} that is older than `retention.ms={}`.", reader.name(),
-                  in_backticks(reader.topic), retention_ms)
+                  in_backticks(reader.topic), exactly(retention_ms))
           .saying("{}", reader.traffic.setting(reader.topic, "cleanup.policy") == "compact"
                             ? "Retention does not apply to a topic with `cleanup.policy=compact`."
                             : "Retention deletes a whole segment once its newest record has "

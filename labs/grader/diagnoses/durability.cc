@@ -125,17 +125,18 @@ bool is_retry_of(const Write& first, const Write& again) {
          sample_of(first, 1) == sample_of(again, 1);
 }
 
-Diagnosis retry_duplicate(const Write& first, const Write& again, int64_t copies) {
+Diagnosis retry_duplicate(const Write& first, const Write& again, const Bounds& copies) {
   const bool is_failover = !is_same_broker(first, again);
   return Diagnosis("retry-duplicate", problem, "idempotence.md", {first, again})
-      .titled("Client {} stored {}{} twice in {}.", in_backticks(again.client_id),
-              is_failover ? "at least " : "", amount(copies, "record"), in_backticks(again.topic))
+      .titled("Client {} stored {} twice in {}.", in_backticks(again.client_id),
+              amount(copies, "record"), in_backticks(again.topic))
       .saying(
           "{}, but the producer got {} and sent it again. The copy begins at offset {} of "
           "partition {}. The broker recognizes a retry only from an idempotent producer.",
           is_failover ? "The leader changed. The new leader already had a batch"
                       : "The broker appended a batch",
-          first.error > 0 ? "an error" : "no response", again.offset, again.partition)
+          first.error > 0 ? "an error" : "no response", exactly(again.offset),
+          exactly(again.partition))
       .with(Remedy::Idempotence);
 }
 
@@ -146,7 +147,7 @@ Diagnosis retry_reordered(const Write& first, const Write& overtaking, const Wri
       .saying(
           "A batch failed, and a later one got offset {} of partition {} before the retry got "
           "offset {}. The broker keeps the order of retries only for an idempotent producer.",
-          overtaking.offset, again.partition, again.offset)
+          exactly(overtaking.offset), exactly(again.partition), exactly(again.offset))
       .with(Remedy::Idempotence);
 }
 
@@ -174,7 +175,9 @@ std::optional<Diagnosis> unsafe_retry(const Traffic& traffic, const Writes& writ
       }
       if (is_still_stored(logs, attempt, *write)) {
         copies += std::min(first.count, write->count);
-        one = retry_duplicate(first, *write, copies);
+        one = retry_duplicate(first, *write,
+                              counted(copies, is_same_broker(first, *write) && traffic.is_whole() &&
+                                                  traffic.has_all_batches(first.topic)));
       } else if (copies == 0 && previous != nullptr && previous->frame > first.frame &&
                  previous->timestamp_ms >= first.timestamp_ms &&
                  (previous->connection == first.connection ||
@@ -197,7 +200,7 @@ std::optional<Diagnosis> unsafe_retry(const Traffic& traffic, const Writes& writ
 std::optional<Diagnosis> acknowledged_then_lost(const Traffic& traffic, const Writes& writes,
                                                 const Logs& logs) {
   int64_t lost = 0;
-  bool is_exact = true;
+  bool is_exact = traffic.is_whole() && traffic.has_all_batches(writes[0]->topic);
   const Write* shown = nullptr;
   std::string truncation;
   for (const Write* write : writes) {
@@ -207,15 +210,15 @@ std::optional<Diagnosis> acknowledged_then_lost(const Traffic& traffic, const Wr
       if (write->is_acknowledged() && cut.time_us > write->handled_us && cut.end <= write->offset &&
           cut.is_takeover == (cut.node != write->node)) {
         is_lost = true;
-        truncation = cut.is_takeover ? truncation
-                                     : fmt::format(" Node {} has since truncated {}.", cut.node,
-                                                   amount(cut.removed, "offset"));
+        truncation = cut.is_takeover
+                         ? truncation
+                         : sentence(" Node {} has since truncated {}.", exactly(cut.node),
+                                    amount(exactly(cut.removed), "offset"));
       }
     }
     if (is_lost) {
       lost += write->count;
-      is_exact =
-          is_exact && traffic.recording.is_whole && traffic.connection(*write).has_recorded_end;
+      is_exact &= traffic.connection(*write).has_recorded_end;
       shown = shown != nullptr && shown->acks == write->acks ? shown : write;
     }
   }
@@ -223,12 +226,13 @@ std::optional<Diagnosis> acknowledged_then_lost(const Traffic& traffic, const Wr
     return std::nullopt;
   }
   return Diagnosis("acknowledged-then-lost", problem, "acks.md", {*shown})
-      .titled("The topic {} lost {}{}.", in_backticks(shown->topic), is_exact ? "" : "at least ",
-              amount(lost, "acknowledged record"))
+      .titled("The topic {} lost {} of client {}.", in_backticks(shown->topic),
+              amount(counted(lost, is_exact), "acknowledged record"),
+              in_backticks(shown->client_id))
       .saying(
           "Node {} acknowledged offset {} of partition {}, but the next leader did not have it.{} "
           "{}",
-          shown->node, shown->offset, shown->partition, truncation,
+          exactly(shown->node), exactly(shown->offset), exactly(shown->partition), truncation,
           shown->acks == 1 ? "With `acks=1`, the leader responds before a follower has the record."
                            : "The producer used `acks=all`, which waits only for the replicas that "
                              "are in sync at that time.")
@@ -244,18 +248,19 @@ std::optional<Diagnosis> possible_loss(const Traffic& traffic, const Writes& wri
       break;
     }
     const LogCut* takeover = next_takeover(logs, *write);
-    if (takeover != nullptr && takeover->node != write->node && write->took_effect() &&
-        !traffic.connection(*write).has_recorded_end &&
+    if (takeover != nullptr && takeover->node != write->node && traffic.has_all_since(*write) &&
+        write->took_effect() && !traffic.connection(*write).has_recorded_end &&
         all_at(logs.last_role_us, broker_start_of(write->connection)) <
             std::max(write->arrived_us, takeover->time_us - second_us)) {
       return Diagnosis("possible-loss", info, "acks.md", {*write})
           .titled("The topic {} may have lost the last records that node {} received.",
-                  in_backticks(write->topic), write->node)
+                  in_backticks(write->topic), exactly(write->node))
           .saying(
               "That leader of partition {} failed while client {} was connected with `acks={}`, "
-              "which does not wait for followers.  When the node returns, it truncates whatever "
+              "which does not wait for followers. When the node returns, it truncates whatever "
               "node {} does not have.",
-              write->partition, in_backticks(write->client_id), write->acks, takeover->node)
+              exactly(write->partition), in_backticks(write->client_id), exactly(write->acks),
+              exactly(takeover->node))
           .with(Remedy::AcksAll);
     }
   }
@@ -271,22 +276,24 @@ Diagnosis log_truncated(const Traffic& traffic, const Place& place, const LogCut
             ? &write
             : last;
   }
-  const bool is_loss = last != nullptr && last->acks != -1;
+  const bool is_loss = last != nullptr && last->acks != -1 &&
+                       (last->offset < 0 || last->offset + last->count > cut.end);
   return Diagnosis("log-truncated", is_loss, "failover.md",
                    {last != nullptr ? traffic.model.fact_of(traffic.exchange(*last))
                                     : Fact{.arrived_us = cut.time_us}},
                    place.first)
-      .titled("Node {} truncated {} of {}, which the new leader did not have.", cut.node,
-              amount(cut.removed, "offset"), in_backticks(place.first))
-      .saying("They began at offset {} of partition {}. {}", cut.end, place.second,
-              is_loss
-                  ? fmt::format(
-                        "Client {} wrote with `acks={}`, so it does not know that they are lost.",
-                        in_backticks(last->client_id), last->acks)
-                  : "With `acks=all` and a clean election, such records were never acknowledged, "
-                    "and their producer can retry.")
+      .titled("Node {} truncated {} of {}, which the new leader did not have.", exactly(cut.node),
+              amount(exactly(cut.removed), "offset"), in_backticks(place.first))
+      .saying(
+          "They began at offset {} of partition {}.{}", exactly(cut.end), exactly(place.second),
+          is_loss
+              ? sentence(" Client {} wrote with `acks={}`, so it does not know that they are lost.",
+                         in_backticks(last->client_id), exactly(last->acks))
+              : "")
       .with(is_loss ? Remedy::AcksAll : Remedy::None)
+      // Every failover may truncate writes that still waited for `acks=all`. Their producer retries.
       .past_if(traffic.is_before_deletion(place.first, cut.time_us) ||
+               (last != nullptr && last->acks == -1) ||
                (is_loss && writes.back().acks == -1 &&
                 client_name(writes.back()) == client_name(*last)));
 }

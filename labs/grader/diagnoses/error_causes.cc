@@ -15,16 +15,16 @@ namespace {
 using kafka::ApiKey;
 using kafka::ErrorCode;
 
-// Before that frame; -1 if it is not known.
-int64_t isr_size(const Traffic& traffic, const Write& write, uint64_t frame) {
+// Before that frame; empty if it is not known.
+std::vector<int32_t> isr_of(const Traffic& traffic, const Write& write, uint64_t frame) {
   for (const Event& event : traffic.model.events | std::views::reverse) {
     const auto* role = std::get_if<kafka::evidence::LeaderState>(&event.state);
     if (role != nullptr && event.after_frame < frame && role->partition.topic == write.topic &&
         role->partition.partition == write.partition) {
-      return std::ssize(role->isr);
+      return role->isr;
     }
   }
-  return -1;
+  return {};
 }
 
 // The setting as it was at the write, if the recording has it, or else as it is now. 0: not known.
@@ -37,8 +37,8 @@ void explain_size(const Traffic& traffic, const Write& write, Diagnosis& one) {
   const std::string name = "max.message.bytes";
   const int64_t limit = limit_at(traffic, write, name);
   const int64_t size = std::ssize(write.batch);
-  one.saying("The batch had {} bytes, which is more than the topic's `{}`{}.", size, name,
-             limit > 0 && limit < size ? fmt::format(" of {}", limit) : "");
+  one.saying("The batch had {} bytes, which is more than the topic's `{}`{}.", exactly(size), name,
+             limit > 0 && limit < size ? sentence(" of {}", exactly(limit)) : "");
   const auto is_part = [&](const Write& later) {  // the producer has split the batch
     return write.count > 1 && later.frame > write.frame && later.error == 0 &&
            later.timestamp_ms == write.timestamp_ms && later.partition == write.partition;
@@ -49,19 +49,26 @@ void explain_size(const Traffic& traffic, const Write& write, Diagnosis& one) {
 
 void explain_replicas(const Traffic& traffic, const Write& write, Diagnosis& one) {
   const int64_t needed = limit_at(traffic, write, "min.insync.replicas");
-  const int64_t in_sync = isr_size(traffic, write, write.frame);
+  const std::vector<int32_t> isr = isr_of(traffic, write, write.frame);
+  const int64_t in_sync = std::ssize(isr);
+  std::vector<int32_t> behind =
+      all_at(traffic.partition_states, {write.topic, write.partition}).replicas;
+  std::erase_if(behind,
+                [&](int32_t node) { return isr.empty() || std::ranges::count(isr, node) > 0; });
+  std::ranges::sort(behind);
   one.saying(
-      "Partition {} had {}, and `acks=all` needs `min.insync.replicas{}`. Writes succeed again "
+      "Partition {} had {}, and `acks=all` needs `min.insync.replicas{}`.{} Writes succeed again "
       "when enough replicas run and have caught up.",
-      write.partition,
-      in_sync >= 0 ? amount(in_sync, "in-sync replica") : "too few in-sync replicas",
-      needed > std::max<int64_t>(in_sync, 1) ? fmt::format("={}", needed) : "");
+      exactly(write.partition),
+      in_sync > 0 ? amount(exactly(in_sync), "in-sync replica") : "too few in-sync replicas",
+      needed > std::max<int64_t>(in_sync, 1) ? sentence("={}", exactly(needed)) : "",
+      behind.empty() ? "" : " The ISR lacked " + numbered("node", behind) + ".");
   const auto is_replicated = [&](const Write& later) {
     return later.frame > write.frame && later.error == 0 && later.acks == -1 &&
            later.partition == write.partition;
   };
   one.is_past = one.is_past || std::ranges::any_of(traffic.writes.at(write.topic), is_replicated) ||
-                (needed > 0 && isr_size(traffic, write, UINT64_MAX) >= needed);
+                (needed > 0 && std::ssize(isr_of(traffic, write, UINT64_MAX)) >= needed);
 }
 
 void explain_write(const Traffic& traffic, const Failure& failure, Diagnosis& one) {
@@ -84,9 +91,11 @@ void explain_write(const Traffic& traffic, const Failure& failure, Diagnosis& on
   if (last == nullptr || failure.info.severity != Severity::Fatal) {
     return;
   }
-  one.titled("The broker rejected {}{} of client {} for {} with {}.",
-             failure.requests[0].arrived_us < traffic.recording.from_us ? "at least " : "",
-             amount(records, "record"), in_backticks(last->client_id), in_backticks(last->topic),
+  one.titled("The broker rejected {} of client {} for {} with {}.",
+             amount(counted(records, traffic.has_all_since(failure.requests[0]) &&
+                                         traffic.has_all_batches(last->topic)),
+                    "record"),
+             in_backticks(last->client_id), in_backticks(last->topic),
              kafka::name(failure.status.error));
   const auto sample = sample_of(*last, 1);
   const bool lacks_key = last->message.empty() ? !sample.empty() && !sample[0].first
@@ -114,35 +123,35 @@ void explain_replication_factor(const Traffic& traffic, const Failure& failure, 
   for (const AdminChange& change : traffic.model.changes) {
     if (change.frame == failure.last().frame && change.topic == one.topic &&
         change.replication_factor != -1) {
-      factor = fmt::format("replication factor {}", change.replication_factor);
+      factor = sentence("replication factor {}", exactly(change.replication_factor));
     }
   }
   one.titled("The topic {} could not be created with {}.", in_backticks(one.topic), factor);
   one.saying(
       "Each replica needs a broker, and the cluster had {}. Lower the factor, or add brokers.",
-      traffic.brokers > 0 ? amount(traffic.brokers, "broker") : "fewer");
+      traffic.brokers > 0 ? amount(exactly(traffic.brokers), "broker") : "fewer");
   one.is_past = one.is_past || traffic.topics.contains(one.topic);
 }
 
 void explain_join(const Traffic& traffic, const Failure& failure, Diagnosis& one) {
   const auto request = request_in<kafka::JoinGroupRequest>(traffic.exchange(failure.last()));
   if (request && failure.status.error == ErrorCode::InvalidSessionTimeout) {
-    one.text += fmt::format(" It asked for {} ms.", request->session_timeout_ms);
+    one.text += sentence(" It asked for {} ms.", exactly(request->session_timeout_ms));
     one.remedy = Remedy::SessionTimeout;
   } else if (request && failure.status.error == ErrorCode::InconsistentGroupProtocol) {
     std::vector<std::string> offered;
     for (const auto& protocol : request->protocols) {
       offered.push_back(protocol.name);
     }
-    one.text += fmt::format(" It offered {}.", list_of(offered));
+    one.text += sentence(" It offered {}.", list_of(offered));
     one.remedy = Remedy::SameAssignor;
     for (const auto& [id, member] : all_at(traffic.groups, one.group)) {
       const auto other = member.assignor.empty()
                              ? std::nullopt
                              : request_in<kafka::JoinGroupRequest>(traffic.exchange(member.join));
       if (other && (!member.left || member.left->frame > failure.last().frame)) {
-        one.text += fmt::format(" Client {} uses {}.", in_backticks(member.join.client_id),
-                                in_backticks(member.assignor));
+        one.text += sentence(" Client {} uses {}.", in_backticks(member.join.client_id),
+                             in_backticks(member.assignor));
         if (other->protocol_type != request->protocol_type ||
             member.assignor == "RoundRobinAssigner" || member.assignor == "stream") {
           one.remedy = Remedy::OwnGroup;
@@ -180,14 +189,15 @@ void explain_fencing(const Traffic& traffic, const Failure& failure, Diagnosis& 
         "older producer, and aborts its open transaction.",
         in_backticks(init->client_id), in_backticks(id));
     one.remedy = Remedy::OwnTransactionalId;
-  } else if (init != nullptr && (failed.arrived_us - boundary_us) / 1000 > init->timeout_ms) {
+  } else if (init != nullptr && traffic.has_all_since(*init) &&
+             (failed.arrived_us - boundary_us) / 1000 > init->timeout_ms) {
     one.code = "transaction-timeout";
     one.proof = {*init, failure.last()};
     one.saying(
         "The transaction of {} was open for longer than its timeout of {} ms, so the broker "
         "aborted it. No other producer had started with that ID. Commit sooner, or allow more "
         "time.",
-        in_backticks(id), init->timeout_ms);
+        in_backticks(id), exactly(init->timeout_ms));
     one.remedy = Remedy::TransactionTimeout;
   }
 }
@@ -211,7 +221,7 @@ void explain_missing_partition(const Traffic& traffic, const Failure& failure, D
   if (count > 0 && failure.status.partition >= count) {
     one.is_problem = true;
     one.saying("It named partition {}, but the topic has only {}, numbered from 0.",
-               failure.status.partition, amount(count, "partition"));
+               exactly(failure.status.partition), amount(exactly(count), "partition"));
   }
 }
 
@@ -222,10 +232,10 @@ std::string stalled_follower(const Traffic& traffic, const std::string& topic, i
     for (const int32_t follower : state.isr) {
       if (place.first == topic && state.leader == node && log.high_watermark < log.log_end_offset &&
           all_at(state.logs, follower).second.log_end_offset < log.log_end_offset) {
-        return fmt::format(
+        return sentence(
             " Node {} waits for all in-sync replicas of {}, and its follower, node {}, is behind. "
             "That ends when the follower catches up or leaves the ISR.",
-            node, in_backticks(topic), follower);
+            exactly(node), in_backticks(topic), exactly(follower));
       }
     }
   }
@@ -241,10 +251,10 @@ std::string coordinator_state(const Traffic& traffic, const Failure& failure) {
   if (factor <= traffic.brokers || traffic.topics.contains(topic)) {
     return stalled_follower(traffic, topic, failure.last().node);
   }
-  return fmt::format(
+  return sentence(
       " Its topic `{}` cannot be created, because the broker has `{}={}`, and the cluster has {}. "
       "Start more brokers, or lower that setting{}.",
-      topic, name, factor, amount(traffic.brokers, "broker"),
+      topic, name, exactly(factor), amount(exactly(traffic.brokers), "broker"),
       is_of_group ? "" : " and `transaction.state.log.min.isr`");
 }
 
@@ -263,16 +273,21 @@ void explain_failure(const Traffic& traffic, const Failure& failure, Diagnosis& 
     one.is_problem = false;
     one.proof.back().error = 0;
     one.titled("The broker throttled client {} for {} ms after a {} request.",
-               in_backticks(failure.last().client_id), failure.status.throttle_ms,
+               in_backticks(failure.last().client_id), exactly(failure.status.throttle_ms),
                kafka::name(failure.api));
   } else if (error == ErrorCode::UnsupportedVersion && !exchange.response) {
     const kafka::VersionRange versions = kafka::api_info(failure.api).described;
     one.titled("Client {} sent version {} of {}, but Kafka 4.3 supports only {} to {}.",
-               in_backticks(failure.last().client_id), exchange.header.api_version,
-               kafka::name(failure.api), versions.min, versions.max);
+               in_backticks(failure.last().client_id), exactly(exchange.header.api_version),
+               kafka::name(failure.api), exactly(versions.min), exactly(versions.max));
     one.text = "Update the library, and raise or remove any Kafka version that its settings name.";
   } else if (error == ErrorCode::UnknownTopicOrPartition) {
     explain_missing_partition(traffic, failure, one);
+  } else if (error == ErrorCode::LeaderNotAvailable && failure.status.partition >= 0) {
+    const auto& nodes =
+        all_at(traffic.partition_states, {one.topic, failure.status.partition}).replicas;
+    one.text += sentence(" This affects partition {}{}.", exactly(failure.status.partition),
+                         nodes.empty() ? "" : ", which is stored on " + numbered("node", nodes));
   } else if (failure.api == ApiKey::Produce && error == ErrorCode::RequestTimedOut) {
     one.text += stalled_follower(traffic, one.topic, failure.last().node);
   } else if (failure.api == ApiKey::Produce) {
@@ -295,7 +310,7 @@ void explain_failure(const Traffic& traffic, const Failure& failure, Diagnosis& 
     one.text += coordinator_state(traffic, failure);
   } else if (const auto init = request_in<kafka::InitProducerIdRequest>(exchange);
              init && error == ErrorCode::InvalidTransactionTimeout) {
-    one.text += fmt::format(" It asked for {} ms.", init->transaction_timeout_ms);
+    one.text += sentence(" It asked for {} ms.", exactly(init->transaction_timeout_ms));
     one.remedy = Remedy::TransactionTimeout;
   }
 }

@@ -11,13 +11,6 @@ namespace {
 using kafka::ApiKey;
 using kafka::ErrorCode;
 
-bool is_from_node(const Exchange& exchange) {
-  const auto api = static_cast<ApiKey>(exchange.header.api_key);
-  return kafka::api_info(api).on_broker.empty() || api == ApiKey::WriteTxnMarkers ||
-         kafka::name(api).contains("ShareGroupState") ||
-         (api == ApiKey::AddPartitionsToTxn && exchange.header.api_version >= 4);
-}
-
 class FailureLog {
  public:
   explicit FailureLog(const Traffic& traffic)
@@ -83,9 +76,13 @@ class FailureLog {
     std::vector<Failure> all;
     for (const auto& [subject, failures] : failures_) {
       for (const auto& [key, failure] : failures) {
-        all.push_back(failure);
+        // A sample may lack the success that ended a routine error.
+        std::erase_if(all.emplace_back(failure).requests, [&](const Fact& request) {
+          return all.back().info.severity == Severity::Routine && !traffic_.has_all_since(request);
+        });
       }
     }
+    std::erase_if(all, [](const Failure& failure) { return failure.requests.empty(); });
     return all;
   }
 

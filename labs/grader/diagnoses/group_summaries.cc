@@ -62,7 +62,7 @@ std::map<Place, int64_t> recorded_commits(const Traffic& traffic, const std::str
 
 // Returns 0 unless the transactions that ended in that range explain all offsets without a write.
 int64_t markers_in(const Traffic& traffic, const Place& place, int64_t from, int64_t to) {
-  if (traffic.model.transactions.empty()) {
+  if (traffic.model.transactions.empty() || !traffic.has_all_batches(place.first)) {
     return 0;
   }
   int64_t unexplained = to - from;
@@ -104,13 +104,13 @@ struct GroupWriter {
       lag.has_high &= is_known || end == start;  // nobody is behind in an empty partition
       markers += is_known && committed < end ? markers_in(traffic, place, committed, end) : 0;
       if (end != (committed >= 0 ? committed : start)) {
-        behind.push_back(fmt::format(
-            "{} {} ({}end {})", partition,
-            committed >= 0   ? fmt::format("is committed at {}", committed)
+        behind.push_back(sentence(
+            "{} {} ({}end {})", exactly(partition),
+            committed >= 0   ? sentence("is committed at {}", exactly(committed))
             : is_from_broker ? "has no commit"
                              : "has no known commit",
-            start > std::max<int64_t>(committed, 0) ? fmt::format("start {}, ", start) : "",
-            end >= 0 ? std::to_string(end) : "unknown"));
+            start > std::max<int64_t>(committed, 0) ? sentence("start {}, ", exactly(start)) : "",
+            counted(std::max<int64_t>(end, 0), end >= 0)));
       }
     }
     put_bounds(out.facts, "lag", lag);
@@ -118,14 +118,10 @@ struct GroupWriter {
       out.add("{} was deleted{}.", in_backticks(topic),
               all.back().exists() ? " and created again" : "");
     }
-    out.add("Its lag in {} is {}{}.", in_backticks(topic),
-            lag.has_high || lag.low > 0
-                ? fmt::format("{}{}", lag.has_high ? "" : "at least ", fmt::group_digits(lag.low))
-                : "unknown",
-            markers == 0
-                ? ""
-                : (lag.has_high && markers == lag.low ? ", which is only " : ", including ") +
-                      amount(markers, "transaction marker"));
+    out.add("Its lag in {} is {}{}.", in_backticks(topic), lag,
+            markers > 0 && lag.has_high && markers == lag.low
+                ? ", which is only " + amount(lag, "transaction marker")
+                : "");
     if (!behind.empty()) {
       out.add("Partition {}.", series(behind));
     }
@@ -182,13 +178,18 @@ Summary group_summary(const Traffic& traffic, const std::string& group,
       out.add("{}", lag.text);
     }
   }
-  if (topics.empty()) {
+  if (topics.empty() && traffic.share_groups.contains(group)) {
+    out.add("It is a share group, which acknowledges records instead of committing offsets.");
+  } else if (topics.empty()) {
     out.add("It has no {}commit.", is_from_broker ? "" : "known ");
   } else if (topics.size() > detailed_max) {
-    out.add("The JSON has {}.", amount(std::ssize(topics) - int64_t{detailed_max}, "more topic"));
+    out.add("The JSON has {}.",
+            amount(exactly(std::ssize(topics) - int64_t{detailed_max}), "more topic"));
   }
   out.facts["source"] = is_inferred ? "recording" : "broker";
-  out.text += is_inferred ? " This is inferred from the recording." : "";
+  if (is_inferred) {
+    out.add("This is inferred from the recording.");
+  }
   return out;
 }
 

@@ -1,5 +1,6 @@
 // How members join and leave a group, and what delays a rebalance.
 #include <algorithm>
+#include <cstdlib>
 
 #include "labs/grader/diagnoses/catalog.h"
 
@@ -7,8 +8,10 @@ namespace kraftlab::diagnoses {
 namespace {
 
 int64_t session_ms_of(const Traffic& traffic, const Member& member) {
+  const std::string& setting = all_at(traffic.broker_settings, "group.consumer.session.timeout.ms");
   return member.is_classic() ? member.join.session_timeout_ms
-                             : session_timeout_of(traffic.model.run);
+         : setting.empty()   ? session_timeout_of(traffic.model.run)
+                             : std::strtoll(setting.c_str(), nullptr, 10);
 }
 
 // 0 if `waiting` does not wait for `dead`.
@@ -43,7 +46,7 @@ std::optional<Diagnosis> waiting_for_member(const Traffic& traffic, const Member
             .saying(
                 "Client {} did not leave the group, so its partitions move only when its session "
                 "times out, in about {} s{}. {}",
-                in_backticks(dead.heard.client_id), left_us / second_us + 1,
+                in_backticks(dead.heard.client_id), exactly(left_us / second_us + 1),
                 dead.is_classic() ? "" : " by default",
                 dead.is_static
                     ? "A static member never leaves, so start it again with the same instance ID."
@@ -67,11 +70,11 @@ std::optional<Diagnosis> waited_for_member(const Traffic& traffic, const Members
         rebalance.handled_us < expiry_us + 5 * second_us) {
       return Diagnosis("waiting-for-member", info, "rebalance.md", {rebalance, dead.heard})
           .titled("Group {} waited {} s for a member that had disconnected.",
-                  in_backticks(rebalance.group), wait_us / second_us)
+                  in_backticks(rebalance.group), exactly(wait_us / second_us))
           .saying(
               "Client {} did not leave the group, so the rebalance ended only after its session "
               "timeout of {} ms.",
-              in_backticks(dead.heard.client_id), dead.join.session_timeout_ms)
+              in_backticks(dead.heard.client_id), exactly(dead.join.session_timeout_ms))
           .with(Remedy::CloseConsumer);
     }
   }
@@ -159,7 +162,7 @@ std::optional<Diagnosis> slow_poll(const Traffic& traffic, const Members& member
                                  "itself, and logs that, if the program does"
                                : "The program did",
           has_known_poll_interval(traffic, *slow)
-              ? fmt::format("{} ms", slow->join.rebalance_timeout_ms)
+              ? sentence("{} ms", exactly(slow->join.rebalance_timeout_ms))
               : "its poll interval")
       .with(Remedy::PollSooner);
 }
@@ -167,7 +170,7 @@ std::optional<Diagnosis> slow_poll(const Traffic& traffic, const Members& member
 std::optional<Diagnosis> session_expired(const Traffic& traffic, const Members& members) {
   const Member* gone = nullptr;
   for (const auto& [id, member] : members) {
-    if (member.evicted && member.join.error == 0 &&
+    if (member.evicted && member.join.error == 0 && traffic.has_all_since(member.last_known) &&
         is_same_broker(member.last_known, *member.evicted) &&
         (gone == nullptr || gone->evicted->frame < member.evicted->frame)) {
       gone = &member;
@@ -189,7 +192,7 @@ std::optional<Diagnosis> session_expired(const Traffic& traffic, const Members& 
           .saying(
               "It sent no heartbeat for {} ms, and its session timeout is {} ms. A removed member "
               "cannot commit, so the group fetches its uncommitted records again.",
-              silence_ms, session_ms_of(traffic, *gone))
+              exactly(silence_ms), exactly(session_ms_of(traffic, *gone)))
           .with(gone->is_classic() ? Remedy::KeepSession : Remedy::None)
           .past_if(traffic.exit_us(told) < rebalance.arrived_us &&
                    (has_committed || rebalance.session_timeout_ms > gone->join.session_timeout_ms));
@@ -201,29 +204,37 @@ std::optional<Diagnosis> session_expired(const Traffic& traffic, const Members& 
     one.code = "slow-rebalance";
     one.is_problem = false;
     one.saying("It did not take part in a rebalance within {} ms.",
-               gone->join.rebalance_timeout_ms);
+               exactly(gone->join.rebalance_timeout_ms));
     one.remedy = Remedy::PollSooner;
   }
   return one;
 }
 
+// The waiting member may have been stopped since, which does not end the rebalance.
 std::optional<Diagnosis> slow_rebalance(const Traffic& traffic, const Members& members) {
   constexpr int64_t patience_s = 10;
   const Join& rebalance = latest_rebalance(members);
-  const auto waiting = std::ranges::find_if(members, [&](const auto& one) {
-    const Join& join = one.second.join;
-    return one.second.is_joining() && traffic.is_open(join) &&
-           traffic.age_us(join) > patience_s * second_us;
-  });
-  for (const auto& [id, busy] : members) {
-    if (waiting != members.end() && busy.is_current(rebalance) && !busy.is_joining() &&
-        traffic.is_open(busy.heard)) {
-      return Diagnosis("slow-rebalance", problem, "rebalance.md",
-                       {waiting->second.join, busy.heard})
-          .titled("A rebalance of group {} has waited over {} s for client {}.",
-                  in_backticks(rebalance.group), patience_s, in_backticks(busy.heard.client_id))
-          .saying("It is connected, but has not joined again. The others wait for up to {} ms.",
-                  busy.join.rebalance_timeout_ms);
+  for (const auto& [waiting_id, waiting] : members) {
+    const Join& join = waiting.join;
+    const int64_t due_us = join.arrived_us + patience_s * second_us;
+    const auto has_stayed = [&](const Member& member, const Fact& own) {
+      return traffic.connected_until_us(own) > due_us &&
+             (!member.has_left() || member.left->arrived_us > due_us);
+    };
+    if (!waiting.is_classic() || join.frame == 0 || join.error == 0 ||
+        join.arrived_us < rebalance.handled_us || !has_stayed(waiting, join)) {
+      continue;
+    }
+    for (const auto& [id, busy] : members) {
+      if (busy.join.error == 0 && busy.join.generation == rebalance.generation &&
+          !busy.is_removed() && has_stayed(busy, busy.heard)) {
+        return Diagnosis("slow-rebalance", problem, "rebalance.md", {join, busy.heard})
+            .titled("A rebalance of group {} has waited over {} s for client {}.",
+                    in_backticks(rebalance.group), exactly(patience_s),
+                    in_backticks(busy.heard.client_id))
+            .saying("It was connected, but did not join again. The others wait for up to {} ms.",
+                    exactly(busy.join.rebalance_timeout_ms));
+      }
     }
   }
   return std::nullopt;
@@ -236,7 +247,8 @@ std::optional<Diagnosis> frequent_rebalances(const Traffic& traffic, const Membe
   int replaced = 0;
   int rejoins = 0;
   for (const auto& [id, member] : members) {
-    if (member.join.error == 0 && member.join.arrived_us > rebalance.arrived_us - period_us) {
+    if (member.join.error == 0 && !traffic.was_interrupted(member.join) &&
+        member.join.arrived_us > rebalance.arrived_us - period_us) {
       replaced += member.joins <= 2 && !member.evicted && member.heard.frame < rebalance.frame &&
                           (member.left || !traffic.is_open(member.heard))
                       ? 1
@@ -251,8 +263,9 @@ std::optional<Diagnosis> frequent_rebalances(const Traffic& traffic, const Membe
   }
   return Diagnosis("frequent-rebalances", info, "rebalance.md", {rebalance})
       .titled("Group {} rebalances again and again.", in_backticks(rebalance.group))
-      .saying("Within a minute, {} joined and disappeared, and one member has joined {}.",
-              amount(replaced, "member"), amount(rejoins, "time"))
+      .saying("Within a minute, {} joined and disappeared. One member has joined {} in all.",
+              amount(counted(replaced, traffic.is_whole()), "member"),
+              amount(counted(rejoins, traffic.is_whole()), "time"))
       .past_if(traffic.connected_until_us(rebalance) > rebalance.arrived_us + period_us);
 }
 
@@ -266,14 +279,15 @@ std::optional<Diagnosis> closed_without_fetch(const Traffic& traffic, const Memb
     return fetch.arrived_us > since_us && fetch.client_id == last.join.client_id;
   };
   if (last.topics.empty() || last.partitions == 0 || traffic.is_open(last.heard) ||
-      since_us < traffic.recording.from_us || std::ranges::any_of(members, is_later) ||
+      since_us < traffic.recording.from_us || !traffic.connection(last.heard).has_recorded_end ||
+      std::ranges::any_of(members, is_later) ||
       std::ranges::any_of(traffic.model.fetches, is_own)) {
     return std::nullopt;
   }
   return Diagnosis("closed-without-fetch", info, "consumer_group.md", {last.join}, last.topics[0])
       .titled("A consumer of group {} disconnected before it fetched from {}.",
               in_backticks(last.join.group), in_backticks(last.topics[0]))
-      .saying("The first polls of a consumer return nothing, even if the topic has records.");
+      .saying("A consumer fetches only after it has joined its group and got partitions.");
 }
 
 }  // namespace

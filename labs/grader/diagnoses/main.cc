@@ -113,22 +113,16 @@ Result<kafka::MetadataResponse> ask_for_topics(kafka::BrokerLink& link, Traffic&
   return metadata;
 }
 
-// Asks only for those that may explain an error.
+// Asks for those of the topics that clients have used.
 Result<> ask_for_settings(kafka::BrokerLink& link, const kafka::MetadataResponse& metadata,
                           Traffic& traffic) {
   constexpr int8_t topic_resource = 2;
   constexpr int8_t broker_resource = 4;
-  const auto has_failed = [](const Fact& fact) { return fact.error > 0; };
   kafka::DescribeConfigsRequest request;
-  for (const auto& [topic, writes] : traffic.writes) {
-    if (writes.back().acks == 0 || std::ranges::any_of(writes, has_failed)) {
+  for (const std::string& topic : traffic.topics) {
+    if (traffic.writes.contains(topic) || traffic.readings.contains(topic)) {
       request.resources.push_back({topic_resource, topic, std::nullopt});
     }
-  }
-  if (request.resources.empty() &&
-      std::ranges::count(traffic.errors,
-                         static_cast<int16_t>(kafka::ErrorCode::CoordinatorNotAvailable)) == 0) {
-    return {};
   }
   for (const auto& broker : metadata.brokers) {  // it describes only itself
     request.resources.push_back({broker_resource, std::to_string(broker.node_id), std::nullopt});
@@ -136,9 +130,9 @@ Result<> ask_for_settings(kafka::BrokerLink& link, const kafka::MetadataResponse
   const auto described = TRY(link.ask<kafka::DescribeConfigsResponse>(request, response_ms_max));
   for (const auto& topic : described.results) {
     const bool is_broker = topic.resource_type == broker_resource;
-    Settings& known = is_broker ? traffic.broker_settings : traffic.settings[topic.resource_name];
     for (const auto& setting : topic.configs) {
-      known[setting.name] = setting.value.value_or("");
+      (is_broker ? traffic.broker_settings : traffic.settings[topic.resource_name])[setting.name] =
+          setting.value.value_or("");
     }
   }
   return {};

@@ -15,8 +15,20 @@ std::map<std::string, std::set<int32_t>> assignment_of(const Member& member) {
   return owned;
 }
 
-void add_subscription(const Traffic& traffic, const Activity& one, const Member& member,
-                      Summary& out) {
+}  // namespace
+
+nlohmann::json members_json(const Activity& one) {
+  nlohmann::json members = nlohmann::json::array();
+  for (const Member* member : one.members) {
+    members.push_back({{"subscription", or_null(member->has_subscription, member->topics)},
+                       {"assignment", or_null(member->partitions >= 0, assignment_of(*member))},
+                       {"left", member->has_left()}});
+  }
+  return members;
+}
+
+void add_subscription(const Traffic& traffic, const Activity& one, Summary& out) {
+  const Member& member = *one.members.back();
   const auto pattern = kafka::Pattern::parse(member.pattern);
   const auto matches = [&](const std::string& topic) { return pattern && pattern->matches(topic); };
   if (!member.pattern.empty()) {
@@ -24,13 +36,13 @@ void add_subscription(const Traffic& traffic, const Activity& one, const Member&
             member.partitions == 0 && std::ranges::none_of(traffic.topics, matches)
                 ? ", which matches no topic"
                 : "");
-  } else if (!member.replaced_topics.empty()) {
+  } else if (!member.replaced_topics.empty() && !member.topics.empty()) {
     out.add("Its subscription to {} replaced one to {}.", list_of(member.topics),
             list_of(member.replaced_topics));
   } else if (!member.topics.empty()) {
     out.add("It subscribed to {}.", list_of(member.topics));
   } else if (member.has_subscription) {
-    out.add("Its subscription matches no topic.");
+    out.add("Its subscription names no topic.");
   }
   std::vector<std::string> missing;
   std::ranges::copy_if(member.topics, std::back_inserter(missing),
@@ -42,27 +54,12 @@ void add_subscription(const Traffic& traffic, const Activity& one, const Member&
   for (const auto& [topic, partitions] : assignment_of(member)) {
     parts.push_back(part_of(traffic, traffic.topic_at(topic, member.assigned_us), partitions));
   }
-  if (member.join.is_acknowledged()) {
-    out.add("It joined {}at {}.",
-            member.joins > 1 ? (one.run.is_complete ? "" : "at least ") +
-                                   amount(member.joins, "time") + ", last "
-                             : "",
-            clock_time(member.join.handled_us));
+  if (member.joins > 1) {
+    out.add("It joined {}.", amount(counted(member.joins, one.run.is_complete), "time"));
   }
   if (member.partitions >= 0) {
-    out.add("It was {}assigned {}.", member.joins > 1 ? "last " : "",
-            parts.empty() ? "no partition" : series(parts));
+    out.add("Its last assignment was {}.", parts.empty() ? "empty" : series(parts));
   }
-}
-
-}  // namespace
-
-std::string numbered(const std::string& noun, const std::vector<int64_t>& numbers) {
-  std::vector<std::string> items;
-  for (const int64_t number : numbers) {
-    items.push_back(std::to_string(number));
-  }
-  return noun + (items.size() > 1 ? "s " : " ") + series(items);
 }
 
 std::string part_of(const Traffic& traffic, const TopicKey& key, const std::set<int32_t>& part) {
@@ -70,10 +67,10 @@ std::string part_of(const Traffic& traffic, const TopicKey& key, const std::set<
   const auto topic = std::ranges::find(all, key.second, &TopicIncarnation::deleted_us);
   const int32_t count = topic != all.end() ? topic->partitions : 0;
   const bool is_all = std::ssize(part) == count && *part.rbegin() < count;
-  const std::string of = count > 0 ? fmt::format(" of {}", count) : "";
+  const std::string of = count > 0 ? sentence(" of {}", exactly(count)) : "";
   return (topic != all.end() && topic != all.begin() ? "the new " : "") + in_backticks(key.first) +
          (!is_all     ? " (" + numbered("partition", {part.begin(), part.end()}) + of + ")"
-          : count > 1 ? fmt::format(" (all {} partitions)", count)
+          : count > 1 ? sentence(" (all {} partitions)", exactly(count))
                       : "");
 }
 
@@ -87,31 +84,8 @@ bool is_missing(const Traffic& traffic, const std::string& topic) {
           }));
 }
 
-void add_members(const Traffic& traffic, const Activity& one, Summary& out) {
-  const size_t members = one.members.size();
-  out.facts["members"] = nlohmann::json::array();
-  for (size_t i = 0; i < members; ++i) {
-    const Member& member = *one.members[i];
-    out.facts["members"].push_back(
-        {{"subscription", or_null(member.has_subscription, member.topics)},
-         {"assignment", or_null(member.partitions >= 0, assignment_of(member))},
-         {"left", member.has_left()}});
-    if (members == 1) {
-      add_subscription(traffic, one, member, out);
-    } else if (i + detailed_max >= members) {
-      out.add("As member {} of {}:", i + 1, members);
-      add_subscription(traffic, one, member, out);
-      add_member_state(traffic, one, member, out);
-    }
-  }
-  if (members == 0 && !one.run.has_heartbeats && !one.fetched.empty()) {
-    out.add("It joined no group, and chose its partitions itself.");
-  }
-  out.text += members > 1 && !one.fetched.empty() ? " In all:" : "";
-}
-
-void add_member_state(const Traffic& traffic, const Activity& one, const Member& member,
-                      Summary& out) {
+void add_member_state(const Traffic& traffic, const Activity& one, Summary& out) {
+  const Member& member = *one.members.back();
   const bool has_left = member.has_left();
   if (member.is_joining() || (member.join.frame != 0 && member.assigned_us == 0)) {
     out.add(
@@ -122,20 +96,13 @@ void add_member_state(const Traffic& traffic, const Activity& one, const Member&
   } else if (member.is_removed() || (has_left && member.removed_us > member.join.arrived_us &&
                                      member.removed_us < member.left->arrived_us)) {
     out.add("By {}, the coordinator had removed it.", clock_time(member.removed_us));
+  } else if (has_left && member.left->client_id != one.run.id) {
+    out.add("Client {} removed it from the group.", in_backticks(member.left->client_id));
   } else if (has_left) {
-    out.add("{} at {}{}.",
-            member.left->client_id == one.run.id
-                ? "It left"
-                : "Client " + in_backticks(member.left->client_id) + " removed it",
-            clock_time(member.left->arrived_us),
+    out.add("It left the group{}.",
             member.reason.empty() ? "" : ", saying " + in_backticks(member.reason));
-  } else if (one.run.closed_us != INT64_MAX) {
-    out.add("It disconnected{}.", one.run.is_complete ? " without leaving" : "");
-  }
-  if (!has_left && !member.is_joining() && member.last_known.frame != 0 &&
-      (member.is_removed() ||
-       (one.run.closed_us == INT64_MAX && traffic.age_us(member.last_known) > 10 * second_us))) {
-    out.add("Its last request as a member was at {}.", clock_time(member.last_known.arrived_us));
+  } else if (one.run.closed_us != INT64_MAX && one.run.is_complete) {
+    out.add("It disconnected without leaving.");
   }
 }
 

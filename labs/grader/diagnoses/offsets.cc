@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <ranges>
 
+#include "labs/grader/diagnoses/activity.h"
 #include "labs/grader/diagnoses/reader.h"
 
 namespace kraftlab::diagnoses {
@@ -30,6 +31,24 @@ int64_t records_before(const Traffic& traffic, const Reading& reading) {
   return std::max<int64_t>(0, reading.first().offset - std::max<int64_t>(log_start, 0));
 }
 
+// The program asked for the end itself, so no setting moved it there. Only some libraries apply
+// `auto.offset.reset` without asking for a committed offset, and only if they have no group.
+bool has_chosen_its_offset(const Traffic& traffic, const Reading& start) {
+  using enum Library;
+  const Connection& own = traffic.connection(start.first());
+  const auto shows_choice = [&](const Exchange& exchange) {
+    return exchange.frame < start.first().frame &&
+           traffic.connections.at(exchange.connection).client == own.client &&
+           traffic.connections.at(exchange.connection).closed_us > own.opened_us &&
+           (time_looked_up(exchange) ||
+            (start.group.empty() && !group_looked_up(exchange).empty() &&
+             !is_console_group(group_looked_up(exchange))));
+  };
+  return (start.group.empty() && own.library != ConsoleTool && own.library != Java &&
+          own.library != KafkaPython && own.library != Aiokafka) ||
+         std::ranges::any_of(traffic.model.exchanges, shows_choice);
+}
+
 // Many libraries commit their position even if they have received no record.
 std::string_view further_step(const Reader& reader, const Reading& start) {
   if (reader.group().empty()) {
@@ -48,6 +67,7 @@ std::string_view further_step(const Reader& reader, const Reading& start) {
 
 std::optional<Diagnosis> started_at_end(const Reader& reader) {
   int64_t skipped = 0;
+  bool is_known = true;
   const Reading* shown = nullptr;
   for (const auto& [partition, readings] : reader.partitions) {
     const auto start = std::find_if(readings.rbegin(), readings.rend(), [](const Reading& one) {
@@ -56,39 +76,50 @@ std::optional<Diagnosis> started_at_end(const Reader& reader) {
     if (start != readings.rend() && !has_gone_back(reader, *start)) {
       const int64_t before = records_before(reader.traffic, *start);
       skipped += before;
+      is_known &= start->answered != nullptr || start->first().offset == 0;
       shown = before > 0 ? &*start : shown;
     }
   }
-  if (shown == nullptr) {
+  if (shown == nullptr || has_chosen_its_offset(reader.traffic, *shown)) {
     return std::nullopt;
   }
+  // A sample may lack a large delivery, but not the Fetch after it.
   const bool has_read = std::ranges::any_of(reader.partitions, [&](const auto& partition) {
     return std::ranges::any_of(partition.second, [&](const Reading& one) {
-      return one.delivery != nullptr && one.delivery->frame >= shown->first().frame;
+      return (&one == shown && one.last().offset > one.first().offset) ||
+             (one.delivery != nullptr && one.delivery->frame >= shown->first().frame);
     });
   });
-  if (has_read && shown != &reader.partitions.at(shown->first().partition).back()) {
-    return std::nullopt;  // it has been at work since, and was started again
+  if (has_read) {
+    return std::nullopt;  // many programs want only new records
   }
   const bool has_committed = reader.has_commits() && !is_console_group(reader.group());
   ToolCommand reset("kafka-consumer-groups.sh", ToolCommand::Login::IfKnown);
   reset.option("group", reader.group()).option("topic", reader.topic);
   reset.flag("reset-offsets").flag("to-earliest").flag("execute");
-  return Diagnosis("started-at-end", !reader.group().empty() && !has_read, "consumer.md",
-                   shown->start)
-      .titled("{} skipped {}{} of {}.", reader.name(),
-              reader.traffic.has_offset_gaps(reader.topic) ? "up to " : "",
-              amount(skipped, "record"), in_backticks(reader.topic))
-      .saying(
-          "It had no committed offset, and started at the end of partition {} (offset {}). {}{}",
-          shown->first().partition, shown->first().offset,
-          remedy_text(Remedy::ReadFromStart, reader.traffic.connection(shown->first()).library),
-          further_step(reader, *shown))
-      .with(has_committed && !has_read ? reset : ToolCommand());
+  const bool is_group = !reader.group().empty();
+  const bool has_others = reader.traffic.partition_count(reader.topic) > 1;
+  return Diagnosis("started-at-end", is_group, "consumer.md", shown->start)
+      .titled("{} skipped {} of {}.", reader.name(),
+              amount(counted(skipped, is_known),
+                     reader.traffic.has_offset_gaps(reader.topic) ? "offset" : "record"),
+              in_backticks(reader.topic))
+      .saying("It {}started at the end of partition {} (offset {}){}. {}{}",
+              is_group && !has_others ? "had no committed offset, and " : "",
+              exactly(shown->first().partition), exactly(shown->first().offset),
+              is_group && has_others ? ", in which it had no committed offset" : "",
+              remedy_text(Remedy::ReadFromStart, reader.traffic.connection(shown->first()).library),
+              further_step(reader, *shown))
+      .with(has_committed ? reset : ToolCommand());
 }
 
 std::optional<Diagnosis> already_committed(const Reader& reader) {
-  if (reader.gets_records()) {
+  const auto is_behind = [](const auto& partition) {
+    const Reading& last = partition.second.back();
+    return last.answered != nullptr && last.lowest < last.answered->high_watermark;
+  };
+  if (reader.gets_records() || !reader.reads_all_partitions() ||
+      std::ranges::any_of(reader.partitions, is_behind)) {
     return std::nullopt;
   }
   for (const auto& [partition, readings] : reader.partitions) {
@@ -103,7 +134,7 @@ std::optional<Diagnosis> already_committed(const Reader& reader) {
               "It had committed offset {} of partition {}, so it has caught up. A setting to read "
               "from the beginning applies only to a group without a committed offset, such as a "
               "new one.",
-              last.committed, partition)
+              exactly(last.committed), exactly(partition))
           .with(ToolCommand("kafka-consumer-groups.sh", ToolCommand::Login::IfKnown)
                     .option("group", reader.group())
                     .flag("describe"));
@@ -117,11 +148,12 @@ std::string out_of_range_text(const Fetch& failed, const Fetch* resumed) {
     return "The consumer has not continued. Seek to an offset that exists, or reset the group.";
   }
   if (resumed->offset < failed.offset) {
-    return fmt::format("It was beyond the log end, so the consumer went back to offset {}.",
-                       resumed->offset);
+    return sentence("It was beyond the log end, so the consumer went back to offset {}.",
+                    exactly(resumed->offset));
   }
-  return fmt::format("It had been deleted, so the consumer skipped {} to offset {}.",
-                     amount(resumed->offset - failed.offset, "offset"), resumed->offset);
+  return sentence("It had been deleted, so the consumer skipped {} to offset {}.",
+                  amount(exactly(resumed->offset - failed.offset), "offset"),
+                  exactly(resumed->offset));
 }
 
 std::optional<Diagnosis> offset_out_of_range(const Reader& reader) {
@@ -134,7 +166,7 @@ std::optional<Diagnosis> offset_out_of_range(const Reader& reader) {
                    !reader.restores_state() && (!reader.group().empty() || resumed == nullptr),
                    "retention.md", {*fetch})
             .titled("{} asked for offset {} of {}, which partition {} did not have.", reader.name(),
-                    fetch->offset, in_backticks(reader.topic), partition)
+                    exactly(fetch->offset), in_backticks(reader.topic), exactly(partition))
             .saying("{}", out_of_range_text(*fetch, resumed));
       }
       resumed = fetch;
@@ -147,13 +179,13 @@ std::optional<Diagnosis> log_emptied(const Reader& reader) {
   const Fetch* shown = nullptr;
   for (const auto& [partition, readings] : reader.partitions) {
     const Reading& last = readings.back();
-    if (last.delivery != nullptr || last.committed >= 0 ||
-        records_before(reader.traffic, last) > 0) {
+    if (last.delivery != nullptr || last.committed >= 0 || last.answered == nullptr ||
+        last.answered->high_watermark > last.lowest || records_before(reader.traffic, last) > 0) {
       return std::nullopt;
     }
-    shown = last.answered != nullptr && last.first().offset > 0 ? last.answered : shown;
+    shown = last.first().offset > 0 ? last.answered : shown;
   }
-  if (shown == nullptr || reader.restores_state()) {
+  if (shown == nullptr || reader.restores_state() || !reader.reads_all_partitions()) {
     return std::nullopt;
   }
   return Diagnosis("log-emptied", info, "retention.md", {*shown})
@@ -162,7 +194,7 @@ std::optional<Diagnosis> log_emptied(const Reader& reader) {
       .saying(
           "Partition {} begins and ends at offset {}. A broker deletes records whether or not they "
           "have been read.",
-          shown->partition, shown->offset);
+          exactly(shown->partition), exactly(shown->offset));
 }
 
 std::optional<Diagnosis> commit_ignored(const Reader& reader) {
@@ -175,8 +207,9 @@ std::optional<Diagnosis> commit_ignored(const Reader& reader) {
           .titled("{} did not resume {} at its committed offset.", reader.name(),
                   in_backticks(reader.topic))
           .saying("It had committed offset {} of partition {}, but started at {}, so it {} {}.",
-                  last.committed, partition, start, start < last.committed ? "repeats" : "skips",
-                  amount(std::abs(start - last.committed), "offset"));
+                  exactly(last.committed), exactly(partition), exactly(start),
+                  start < last.committed ? "repeats" : "skips",
+                  amount(exactly(std::abs(start - last.committed)), "offset"));
     }
   }
   return std::nullopt;
@@ -191,7 +224,7 @@ std::optional<Diagnosis> offsets_expired(const Reader& reader) {
     const Reading& last = readings.back();
     const auto& commits = reader.commits(partition);
     if (last.committed < 0 && !commits.empty() && commits[0]->offset >= 0 &&
-        commits[0]->transactional_id.empty() &&
+        commits[0]->transactional_id.empty() && reader.traffic.has_all_since(*commits[0]) &&
         commits[0]->handled_us + retention_us_min < last.start[0].arrived_us &&
         std::ranges::none_of(reader.traffic.model.changes, is_deletion)) {
       return Diagnosis("offsets-expired", info, "offset.md",
@@ -201,7 +234,7 @@ std::optional<Diagnosis> offsets_expired(const Reader& reader) {
           .saying(
               "It started like a new group, at offset {} of partition {}. No examined request "
               "deleted the group. Offsets expire after the broker's `offsets.retention.minutes`.",
-              last.first().offset, partition);
+              exactly(last.first().offset), exactly(partition));
     }
   }
   return std::nullopt;

@@ -21,7 +21,7 @@ bool has_failed_commit(const Reader& reader) {
 }
 
 std::optional<Diagnosis> no_commits(const Reader& reader) {
-  if (reader.group().empty() || reader.has_commits() || reader.restores_state()) {
+  if (!reader.is_subscribed() || reader.has_commits() || reader.restores_state()) {
     return std::nullopt;
   }
   for (const auto& [partition, readings] : reader.partitions) {
@@ -29,15 +29,16 @@ std::optional<Diagnosis> no_commits(const Reader& reader) {
     for (const Reading& before : readings) {
       if (before.delivery != nullptr && again.delivery != nullptr &&
           again.committed == before.committed && again.lowest == before.lowest &&
+          reader.traffic.has_all_since(before.last()) &&
           reader.traffic.connection(before.last()).closed_us < again.first().arrived_us) {
-        return Diagnosis("no-commits", reader.is_subscribed(), "delivery.md",
+        return Diagnosis("no-commits", problem, "delivery.md",
                          {*before.delivery, again.start.front(), *again.delivery})
             .titled("{} fetched the same records of {} again after a restart.", reader.name(),
                     in_backticks(reader.topic))
             .saying(
                 "It committed no offset in between, so it started at offset {} of partition {} "
                 "both times.",
-                again.lowest, partition)
+                exactly(again.lowest), exactly(partition))
             .with(Remedy::Commit);
       }
     }
@@ -90,16 +91,19 @@ std::optional<Diagnosis> commit_off_by_one(const Reader& reader) {
         .saying(
             "It received offset {0} of partition {1}, and its commit stays at {0}. A commit names "
             "the next offset to read, which is the record's offset plus one: {2}.",
-            commit.offset, partition, commit.offset + 1)
+            exactly(commit.offset), exactly(partition), exactly(commit.offset + 1))
         .with(Remedy::CommitNextOffset);
   }
   return std::nullopt;
 }
 
+// From the coordinator, if it responded. -1: there is none.
 int64_t committed_offset(const Reader& reader, int32_t partition) {
+  const auto& current = all_at(reader.traffic.cluster.committed, reader.group());
   const auto& commits = reader.commits(partition);
-  return commits.empty() ? reader.partitions.at(partition).back().committed
-                         : commits.back()->offset;
+  return current.contains({reader.topic, partition}) ? current.at({reader.topic, partition})
+         : commits.empty() ? reader.partitions.at(partition).back().committed
+                           : commits.back()->offset;
 }
 
 // The latest deliveries that went back to one offset.
@@ -108,13 +112,13 @@ struct Repeats {
   int restarts = 0;
 };
 
-Repeats repeats_in(const std::deque<Reading>& readings, bool spans_restarts) {
+Repeats repeats_in(const Traffic& traffic, const std::deque<Reading>& readings) {
   Repeats repeats;
   const Fetch* previous = nullptr;
-  for (const Reading& reading :
-       readings | std::views::drop(spans_restarts ? 0 : readings.size() - 1)) {
+  for (const Reading& reading : readings) {
     for (const Fetch* fetch : reading.fetches) {
-      if (fetch->is_delivery() && previous != nullptr && fetch->first < previous->next) {
+      if (fetch->is_delivery() && previous != nullptr && previous->delivered(fetch->first) &&
+          fetch->first < traffic.delivered_until(*previous)) {
         if (!repeats.deliveries.empty() && repeats.deliveries[0]->first != fetch->first) {
           repeats = {};
         }
@@ -129,9 +133,8 @@ Repeats repeats_in(const std::deque<Reading>& readings, bool spans_restarts) {
 
 // Rebalances and pauses discard fetched records, too, so a few repeats count only once they last.
 std::optional<Diagnosis> repeated_record(const Reader& reader) {
-  const bool has_commits = reader.is_expected_to_commit();
   for (const auto& [partition, readings] : reader.partitions) {
-    const auto [again, restarts] = repeats_in(readings, has_commits);
+    const auto [again, restarts] = repeats_in(reader.traffic, readings);
     if (again.size() < (restarts >= 2 ? 2U : 3U) ||
         committed_offset(reader, partition) > again[0]->first ||
         (again.size() < 5 && reader.traffic.is_open(*again.back()) &&
@@ -139,15 +142,11 @@ std::optional<Diagnosis> repeated_record(const Reader& reader) {
       continue;
     }
     const Fetch& last = *again.back();
-    return Diagnosis("stuck-consumer", has_commits, "dead_letters.md", {*again[0], last})
-        .titled("{} is stuck at offset {} of {}.", reader.name(), last.first,
+    return Diagnosis("stuck-consumer", problem, "dead_letters.md", {*again[0], last})
+        .titled("{} is stuck at offset {} of {}.", reader.name(), exactly(last.first),
                 in_backticks(reader.topic))
-        .saying(
-            "It fetched that record of partition {} at least {} times, and has not committed past "
-            "it{}.",
-            partition, again.size() + 1, restarts > 0 ? " in " + amount(restarts, "restart") : "")
-        .past_if(!has_commits &&
-                 readings.back().last().arrived_us > last.arrived_us + 60 * second_us);
+        .saying("It fetched that record of partition {} {}, and has not committed past it.",
+                exactly(partition), amount(counted(std::ssize(again) + 1, false), "time"));
   }
   return std::nullopt;
 }
@@ -161,77 +160,117 @@ const Fetch* delivery_from(const Traffic& traffic, const Reading& reading, int64
   return found != reading.fetches.end() ? *found : nullptr;
 }
 
-// Returns when the group's commit of any partition last changed.
-int64_t last_advance_us(const Reader& reader) {
-  int64_t time_us = 0;
-  for (const auto& [partition, readings] : reader.partitions) {
-    int64_t offset = readings.front().committed;
-    for (const Commit* commit : reader.commits(partition)) {
-      time_us = std::exchange(offset, commit->offset) != commit->offset
-                    ? std::max(time_us, commit->arrived_us)
-                    : time_us;
-    }
-  }
-  return time_us;
+// The commits that changed the partition's offset.
+std::vector<const Commit*> advances_in(const Reader& reader, int32_t partition) {
+  std::vector<const Commit*> advances;
+  int64_t offset = reader.partitions.at(partition).front().committed;
+  std::ranges::copy_if(reader.commits(partition), std::back_inserter(advances), [&](auto* commit) {
+    return std::exchange(offset, commit->offset) != commit->offset;
+  });
+  return advances;
+}
+
+// Since that time, its member has committed records that came no later than `waiting`.
+bool works_off_backlog(const Reader& reader, const Fetch& waiting, int64_t since_us) {
+  return std::ranges::any_of(reader.partitions, [&](const auto& partition) {
+    const auto advances = advances_in(reader, partition.first);
+    const Fetch* done =
+        advances.empty() || advances.back()->arrived_us < since_us
+            ? nullptr
+            : delivery_from(reader.traffic, partition.second.back(), advances.back()->offset - 1);
+    return done != nullptr && done->frame <= waiting.frame &&
+           reader.traffic.connection(*done).client == reader.traffic.connection(waiting).client;
+  });
 }
 
 std::optional<Diagnosis> stalled_commits(const Reader& reader) {
-  if (!reader.is_expected_to_commit()) {
-    return std::nullopt;
-  }
-  const int64_t advance_us = last_advance_us(reader);
+  const Traffic& traffic = reader.traffic;
   for (const auto& [partition, readings] : reader.partitions) {
     const Reading& reading = readings.back();
     const int64_t committed = committed_offset(reader, partition);
-    const Fetch* waiting = delivery_from(reader.traffic, reading, std::max<int64_t>(committed, 0));
-    if (waiting == nullptr) {
+    const Fetch* waiting = delivery_from(traffic, reading, std::max<int64_t>(committed, 0));
+    const bool wants_only_new = reading.is_from_end && committed < 0;  // as a live dashboard does
+    if (waiting == nullptr || wants_only_new || committed >= reader.fetched_until(reading) ||
+        !(traffic.has_all_since(*waiting) || traffic.cluster.committed.contains(reader.group()))) {
       continue;
     }
-    // Auto-commit has an interval of 5 s, and Kafka Streams one of 30 s.
-    const int64_t patience_s = waiting->client_id.contains("StreamThread") ? 40 : 10;
-    const int64_t until_us = reader.traffic.connected_until_us(reading.last());
-    if (until_us - std::max(waiting->answered_us, advance_us) < patience_s * second_us) {
+    // Some programs commit rarely, such as Kafka Streams every 30 s. Earlier commits show that.
+    int64_t patience_us = (waiting->client_id.contains("StreamThread") ? 40 : 30) * second_us;
+    int64_t advance_us = 0;
+    const auto advances = advances_in(reader, partition);
+    for (const Commit* commit :
+         advances | std::views::drop(std::max<int64_t>(0, std::ssize(advances) - 10))) {
+      const Fetch* done = delivery_from(traffic, reading, commit->offset - 1);
+      const int64_t took_us =
+          commit->arrived_us -
+          std::max(advance_us, done != nullptr ? done->answered_us : commit->arrived_us);
+      patience_us = std::max(patience_us, 2 * took_us);
+      advance_us = commit->arrived_us;
+    }
+    const int64_t since_us = traffic.connected_until_us(reading.last()) - patience_us;
+    if (std::max(waiting->answered_us, advance_us) > since_us ||
+        works_off_backlog(reader, *waiting, since_us)) {
       continue;
     }
     return Diagnosis(committed < 0 && !reader.has_commits() ? "no-commits" : "stuck-consumer", info,
                      "delivery.md", {*waiting})
-        .titled("{} has not committed past offset {} of {}.", reader.name(),
-                std::max(committed, waiting->first), in_backticks(reader.topic))
-        .saying("It received that record of partition {} over {} s ago.", partition, patience_s);
+        .titled("{} has not committed past offset {} in partition {} of {}.", reader.name(),
+                exactly(std::max(committed, waiting->first)), exactly(partition),
+                in_backticks(reader.topic))
+        .saying("Client {} fetched that record, and the commit has not moved for over {} s.",
+                in_backticks(waiting->client_id), exactly(patience_us / second_us));
   }
   return std::nullopt;
 }
 
+// The member that made this reading disconnected without leaving, before the next one began.
+bool has_vanished(const Reader& reader, const Reading& before, const Reading& again) {
+  const Traffic& traffic = reader.traffic;
+  return std::ranges::any_of(traffic.groups.at(reader.group()), [&](const auto& one) {
+    const Member& member = one.second;
+    const Connection& own = traffic.connection(member.heard);
+    return !member.left && !member.evicted && !member.is_static &&
+           traffic.has_all_since(member.heard) && !traffic.was_interrupted(member.heard) &&
+           member.join.frame < before.last().frame && own.closed_us > before.first().arrived_us &&
+           own.closed_us < again.first().arrived_us &&
+           own.client == traffic.connection(before.last()).client;
+  });
+}
+
 std::optional<Diagnosis> redelivered(const Reader& reader) {
   const Traffic& traffic = reader.traffic;
+  Bounds repeats{.has_high = traffic.is_whole()};
+  std::vector<Fact> proof;
   for (const auto& [partition, readings] : reader.partitions) {
     const Reading& again = readings.back();
     const Reading& before = readings[readings.size() - std::min<size_t>(2, readings.size())];
-    const auto has_vanished = [&](const auto& one) {
-      const Member& member = one.second;
-      return !member.left && !member.evicted && !member.is_static &&
-             member.join.frame < before.last().frame &&
-             traffic.connection(member.heard).closed_us > before.first().arrived_us &&
-             traffic.connection(member.heard).closed_us < again.first().arrived_us &&
-             traffic.connection(member.heard).client == traffic.connection(before.last()).client;
-    };
-    const Fetch* first = &before != &again && again.delivery != nullptr
-                             ? delivery_from(traffic, before, again.lowest)
-                             : nullptr;
-    if (first != nullptr && reader.is_expected_to_commit() &&
-        std::ranges::any_of(traffic.groups.at(reader.group()), has_vanished)) {
-      return Diagnosis("redelivered", info, "delivery.md", {*again.delivery, *first})
-          .titled("{} received up to {} of {} a second time.", reader.name(),
-                  amount(before.delivery->next - again.lowest, "record"),
-                  in_backticks(reader.topic))
-          .saying(
-              "A member disconnected without a last commit, so the next one started at offset {} "
-              "of partition {}. After a crash, such repeats are unavoidable.",
-              again.lowest, partition)
-          .with(Remedy::CloseConsumer);
+    if (&before == &again || before.delivery == nullptr || again.delivery == nullptr) {
+      continue;
     }
+    const int64_t from = std::max(before.lowest, again.lowest);
+    const int64_t to = std::min(reader.fetched_until(before), reader.fetched_until(again));
+    const Fetch* first = from < to ? delivery_from(traffic, before, from) : nullptr;
+    if (first != nullptr && has_vanished(reader, before, again)) {
+      repeats.add(to - from);
+      proof = {*again.delivery, *first};
+    } else {
+      repeats.has_high &= first == nullptr;  // a rebalance discards fetched records, too
+    }
+    repeats.has_high &=
+        readings.size() == 2 && to == std::min(before.delivery->next, again.delivery->next);
   }
-  return std::nullopt;
+  if (proof.empty()) {
+    return std::nullopt;
+  }
+  return Diagnosis("redelivered", info, "delivery.md", proof)
+      .titled("{} fetched {} of {} a second time.", reader.name(),
+              amount(repeats, traffic.has_offset_gaps(reader.topic) ? "offset" : "record"),
+              in_backticks(reader.topic))
+      .saying(
+          "A member disconnected without leaving, and the next one started at the committed "
+          "offsets. A client fetches ahead, so it may not have processed them twice. A commit "
+          "may also cover a record that was not finished.")
+      .with(Remedy::CloseConsumer);
 }
 
 std::optional<Diagnosis> misplaced_commit(const Reader& reader) {
@@ -243,6 +282,8 @@ std::optional<Diagnosis> misplaced_commit(const Reader& reader) {
     }
     const Commit& last = *commits.back();
     if (last.offset > reading.answered->high_watermark &&
+        reader.traffic.has_all_since(*reading.answered) &&
+        reader.traffic.has_all_batches(reader.topic) &&
         last.arrived_us > reading.first().arrived_us &&
         last.arrived_us < reader.traffic.connection(reading.last()).closed_us &&
         !last.member.empty() &&
@@ -260,7 +301,7 @@ std::optional<Diagnosis> misplaced_commit(const Reader& reader) {
           .saying(
               "It committed {} for partition {}, which ended at {}. After a restart, it skips "
               "records or loses its position.",
-              last.offset, partition, reading.answered->high_watermark)
+              exactly(last.offset), exactly(partition), exactly(reading.answered->high_watermark))
           .with(Remedy::CommitNextOffset);
     }
     for (const Commit* earlier : commits | std::views::reverse) {
@@ -272,7 +313,7 @@ std::optional<Diagnosis> misplaced_commit(const Reader& reader) {
             .saying(
                 "It committed offset {} of partition {}, and later {}. The latest commit counts, "
                 "so a restart repeats the records in between.",
-                earlier->offset, partition, last.offset);
+                exactly(earlier->offset), exactly(partition), exactly(last.offset));
       }
     }
   }
@@ -300,15 +341,17 @@ std::optional<Diagnosis> growing_lag(const Reader& reader) {
         lags.push_back(lag_at(reader.traffic, *commit));
       }
     }
-    if (steps.size() == 4 && std::ranges::adjacent_find(lags, std::less_equal<>()) == lags.end() &&
+    if (steps.size() == 4 && reader.traffic.has_all_since(*steps[3]) &&
+        reader.traffic.has_all_batches(reader.topic) &&
+        std::ranges::adjacent_find(lags, std::less_equal<>()) == lags.end() &&
         lags[0] - lags[3] > std::max<int64_t>(20, (steps[0]->offset - steps[3]->offset) / 4)) {
       return Diagnosis("growing-lag", info, "consumer_group.md", {*steps[3], *steps[0]})
           .titled("{} reads {} more slowly than it is written.", reader.name(),
                   in_backticks(reader.topic))
           .saying(
               "Its lag in partition {} grew from {} to {} in {} s. Only one member can read it.",
-              partition, lags[3], lags[0],
-              (steps[0]->arrived_us - steps[3]->arrived_us) / second_us);
+              exactly(partition), exactly(lags[3]), exactly(lags[0]),
+              exactly((steps[0]->arrived_us - steps[3]->arrived_us) / second_us));
     }
   }
   return std::nullopt;
@@ -322,10 +365,12 @@ std::optional<Diagnosis> no_progress(const Reader& reader) {
 }  // namespace
 
 void diagnose_progress(const Traffic& traffic, Diagnoses& found) {
-  check_readers(
-      traffic,
-      {no_commits, commit_off_by_one, no_progress, redelivered, misplaced_commit, growing_lag},
-      found, has_failed_commit);
+  check_readers(traffic, {no_commits, commit_off_by_one, misplaced_commit, growing_lag}, found,
+                has_failed_commit);
+  // Other readers may go back, or never commit, by design.
+  check_readers(traffic, {no_progress, redelivered}, found, [](const Reader& reader) {
+    return !reader.is_expected_to_commit() || has_failed_commit(reader);
+  });
 }
 
 }  // namespace kraftlab::diagnoses

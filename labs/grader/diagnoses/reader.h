@@ -35,6 +35,17 @@ struct Reader {
     return std::ranges::any_of(partitions,
                                [](auto& one) { return one.second.back().delivery != nullptr; });
   }
+  // Returns the offset before which that reading certainly got every record.
+  int64_t fetched_until(const Reading& reading) const {
+    const Fetch* last = reading.delivery;
+    return last == nullptr ? reading.lowest
+           : reading.last().offset > last->next
+               ? traffic.delivered_until(*last)
+               : std::max(traffic.delivered_until(*last), reading.last().offset);
+  }
+  bool reads_all_partitions() const {
+    return std::ssize(partitions) >= traffic.partition_count(topic);
+  }
   // Its offset was reset to before the start of this reading.
   bool was_reset(const Reading& reading) const {
     const auto& all = commits(reading.first().partition);

@@ -48,6 +48,12 @@ std::optional<bool> level_of(const Traffic& traffic, const Failure& failure) {
   return has_given_up && is_final ? std::optional(false) : std::nullopt;
 }
 
+// The grader injected this error, and saw the program exit with a failure, as it should.
+bool is_noticed_fault(const Traffic& traffic, const Fact& rejected) {
+  return rejected.is_dropped && rejected.incarnation >= 0 &&
+         traffic.model.incarnations[static_cast<size_t>(rejected.incarnation)].status != 0;
+}
+
 std::string resource_of(const Failure& failure) {
   const Status& status = failure.status;
   const bool is_about_topic = has_error(failure.last(), kafka::ErrorCode::TopicAuthorizationFailed);
@@ -75,7 +81,9 @@ Diagnosis general_diagnosis(const Traffic& traffic, const Failure& failure) {
                     traffic.connected_until_us(last) > last.arrived_us + 60 * second_us));
   if (is_routine) {
     one.saying("It has not succeeded after {} in {} s. {}",
-               amount(std::ssize(failure.requests), "attempt"), failure.duration_us() / second_us,
+               amount(counted(std::ssize(failure.requests), traffic.is_whole()), "attempt"),
+               counted(failure.duration_us() / second_us,
+                       traffic.is_whole() || failure.duration_us() < second_us),
                one.text);
   }
   if (!status.message.empty() && status.message != kafka::describe(status.error)) {
@@ -138,7 +146,9 @@ void diagnose_rejections(const Traffic& traffic, Diagnoses& found) {
   std::set<std::string> reported;
   for (const auto& [rank, failure] : ranked) {
     const auto is_problem =
-        reported.size() < explained_max ? level_of(traffic, *failure) : std::nullopt;
+        reported.size() < explained_max && !is_noticed_fault(traffic, failure->last())
+            ? level_of(traffic, *failure)
+            : std::nullopt;
     if (!is_problem) {
       continue;
     }
@@ -148,6 +158,7 @@ void diagnose_rejections(const Traffic& traffic, Diagnoses& found) {
       one.code = failure->api == ApiKey::Produce ? "write-rejected" : "request-rejected";
       one.text =
           "An injected fault caused this error. Check each request's result in your program.";
+
     } else if (one.code == "not-authorized") {
       denials.explain(*failure, one);
     } else {

@@ -28,7 +28,7 @@ enum class Remedy : uint8_t {
   Idempotence,
   AcksAll,
   BatchMore,
-  SendSooner,
+
   JavaPartitioner,
   TransactionTimeout,
   OwnTransactionalId,

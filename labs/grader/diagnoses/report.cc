@@ -8,6 +8,7 @@
 
 #include "labs/grader/diagnoses/reader.h"
 #include "labs/grader/diagnoses/summaries.h"
+#include "labs/grader/model/json_text.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/local_time.h"
 #include "labs/local/os/text_columns.h"
@@ -59,6 +60,8 @@ json diagnosis_json(const Traffic& traffic, const Diagnosis& one, const std::str
 // What has no summary.
 struct Omitted {
   std::vector<std::string> clients;
+  std::vector<std::string> tools;     // among those clients; nodes are not named
+  std::vector<std::string> unlisted;  // likewise, beyond `reported_max`
   std::vector<std::string> groups;
   int64_t records = 0;  // that those clients sent
 };
@@ -68,23 +71,36 @@ std::string distinct_names(const std::vector<std::string>& names) {
   return list_of({distinct.begin(), distinct.end()});
 }
 
+// Clients share a summary only if each of its sentences and counts is true of all of them.
+std::string likeness_of(const Summary& summary) {
+  json facts = summary.facts;
+  for (const char* own : {"title", "client", "requests"}) {
+    facts.erase(own);
+  }
+  return summary.text + json_line(facts);
+}
+
 json clients_json(const Traffic& traffic, const std::vector<Activity>& all,
                   const std::map<Place, int64_t>& ends, Omitted& omitted) {
   const bool is_few = std::ranges::count(all, false, &Activity::is_tool) <= separate_max;
   std::vector<std::pair<Summary, std::vector<std::string>>> listed;  // with the ids of its clients
   std::map<std::string, size_t> positions;
   for (const Activity& one : all) {
+    Summary summary = one.is_tool ? Summary() : client_summary(traffic, one, ends);
     const size_t position =
         one.is_tool ? reported_max
         : is_few    ? listed.size()
-                    : positions.try_emplace(likeness_of(one), listed.size()).first->second;
+                    : positions.try_emplace(likeness_of(summary), listed.size()).first->second;
     if (position >= reported_max) {
       omitted.clients.push_back(one.run.id);
+      if (!one.run.is_node) {
+        (one.is_tool ? omitted.tools : omitted.unlisted).push_back(one.run.id);
+      }
       for (const Sent& sent : std::views::values(one.sent)) {
         omitted.records += sent.records.low;
       }
     } else if (position == listed.size()) {
-      listed.push_back({client_summary(traffic, one, ends), {one.run.id}});
+      listed.push_back({std::move(summary), {one.run.id}});
     } else {
       listed[position].second.push_back(one.run.id);
     }
@@ -93,9 +109,9 @@ json clients_json(const Traffic& traffic, const std::vector<Activity>& all,
   for (auto& [summary, ids] : listed) {
     summary.facts.update({{"count", ids.size()}, {"clients", ids}});
     if (ids.size() > 1) {
-      summary.facts["title"] =
-          fmt::format("{}, and {} more like it", summary.facts.value("title", ""), ids.size() - 1);
-      summary.add("The other clients have the same counts: {}.",
+      summary.facts["title"] = sentence("{}, and {} more like it", summary.facts.value("title", ""),
+                                        exactly(std::ssize(ids) - 1));
+      summary.add("The same is true of the other clients: {}.",
                   distinct_names({ids.begin() + 1, ids.end()}));
     }
     list.emplace_back(std::move(summary.facts))["text"] = summary.text;
@@ -138,8 +154,8 @@ json groups_json(const Traffic& traffic, const std::vector<Activity>& all,
 
 std::string omission_text(const std::vector<std::string>& names, const std::string& noun) {
   return names.empty() ? ""
-                       : fmt::format(" The summaries leave out {}: {}.",
-                                     amount(std::ssize(names), noun), distinct_names(names));
+                       : sentence(" The summaries leave out {}: {}.",
+                                  amount(exactly(std::ssize(names)), noun), distinct_names(names));
 }
 
 std::string summary_of(const Traffic& traffic) {
@@ -150,7 +166,7 @@ std::string summary_of(const Traffic& traffic) {
   }
   return fmt::format(
       "Examined {}, from {:%F %T} to {:%F %T}.{}{}{}",
-      amount(std::ssize(traffic.model.requests), "request"),
+      amount(exactly(std::ssize(traffic.model.requests)), "request"),
       local_time(recording.from_us / second_us), local_time(recording.to_us / second_us),
       recording.is_whole ? "" : " Older requests were not examined, except for a sample.",
       recording.deleted_parts == 0
@@ -194,11 +210,14 @@ json report_on(const Traffic& traffic, const std::string& bootstrap,
   report["examined"] = {{"requests", traffic.model.requests.size()},
                         {"from_us", traffic.recording.from_us},
                         {"to_us", traffic.recording.to_us},
-                        {"whole", traffic.recording.is_whole && !traffic.model.full}};
-  report["summary"] = summary_of(traffic) + remark +
-                      (unlisted > 0 ? fmt::format(" The list leaves out {} more.", unlisted) : "") +
-                      omission_text(omitted.clients, "client") +
-                      omission_text(omitted.groups, "group");
+                        {"whole", traffic.is_whole()}};
+  report["summary"] =
+      summary_of(traffic) + remark +
+      (unlisted > 0 ? fmt::format(" The list leaves out {} more.", unlisted) : "") +
+      (omitted.tools.empty() ? ""
+                             : sentence(" Tools and health checks have no summary: {}.",
+                                        distinct_names(omitted.tools))) +
+      omission_text(omitted.unlisted, "client") + omission_text(omitted.groups, "group");
   return report;
 }
 
@@ -233,7 +252,7 @@ std::string report_text(const json& report, size_t columns, bool is_brief) {
   std::string lead = out.empty() ? fmt::format("Found no known problem{}. ", where) : "";
   for (const json& one : report["past"]) {
     if (one["level"] == "problem") {
-      lead += fmt::format("An earlier problem seems to be over: {} ", one.value("title", ""));
+      lead += fmt::format("Earlier, there was a problem: {} ", one.value("title", ""));
       break;
     }
   }
@@ -253,7 +272,8 @@ std::string report_text(const json& report, size_t columns, bool is_brief) {
     if (!rest.empty()) {
       out += "\n" +
              folded(fmt::format("The console and --json have {}: {}.",
-                                amount(std::ssize(rest), "more " + kind), distinct_names(rest)),
+                                amount(exactly(std::ssize(rest)), "more " + kind),
+                                distinct_names(rest)),
                     columns, 0) +
              "\n";
     }

@@ -1,5 +1,6 @@
 // How far each client got, and the lag of each group. A summary has only facts: no cause, no advice.
 // Each is JSON with all of its numbers, and a text that may name fewer, but then counts the rest.
+// tests/labs/summaries/sentences.py must know the truth of each sentence that add() gets.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -16,8 +17,8 @@ struct Summary {
   std::string text = {};
 
   template <class... Args>
-  void add(fmt::format_string<Args...> sentence, Args&&... args) {
-    text += (text.empty() ? "" : " ") + fmt::format(sentence, std::forward<Args>(args)...);
+  void add(fmt::format_string<Args...> words, Args&&... args) {
+    text += (text.empty() ? "" : " ") + sentence(words, std::forward<Args>(args)...);
   }
 };
 
@@ -33,19 +34,15 @@ inline void put_bounds(nlohmann::json& facts, const std::string& name, const Bou
 // The high watermarks: from the brokers, or else the latest that the recording shows.
 std::map<Place, int64_t> partition_ends(const Traffic& traffic);
 
-// Clients with equal keys differ only in their names, times, partitions and offsets.
-std::string likeness_of(const Activity& one);
-
 Summary client_summary(const Traffic& traffic, const Activity& one,
                        const std::map<Place, int64_t>& ends);
 Summary group_summary(const Traffic& traffic, const std::string& group,
                       std::set<std::string> topics, const std::map<Place, int64_t>& ends);
 
 // member_summaries.cc
-void add_members(const Traffic& traffic, const Activity& one, Summary& out);
-void add_member_state(const Traffic& traffic, const Activity& one, const Member& member,
-                      Summary& out);
-std::string numbered(const std::string& noun, const std::vector<int64_t>& numbers);
+nlohmann::json members_json(const Activity& one);
+void add_subscription(const Traffic& traffic, const Activity& one, Summary& out);
+void add_member_state(const Traffic& traffic, const Activity& one, Summary& out);
 std::string part_of(const Traffic& traffic, const TopicKey& key, const std::set<int32_t>& part);
 bool is_missing(const Traffic& traffic, const std::string& topic);
 

@@ -133,8 +133,9 @@ bool is_known_topic(const Traffic& traffic, const std::string& topic, const Topi
            traffic.is_open(use.subscriber->heard);
   }
   const Topic* known = traffic.model.topic(topic);
-  return (known != nullptr && known->created) || use.has_delivery ||
-         (use.write != nullptr) == (use.fetch != nullptr) || !may_create_topic(traffic, *use.miss);
+  return (known != nullptr && known->created) || !traffic.has_all_since(*use.miss) ||
+         use.has_delivery || (use.write != nullptr) == (use.fetch != nullptr) ||
+         !may_create_topic(traffic, *use.miss);
 }
 
 std::optional<Diagnosis> unknown_topic(const Traffic& traffic, const std::string& topic,
@@ -203,10 +204,11 @@ bool has_only_looked(const Traffic& traffic, const TopicLookup& lookup) {
   // A producer connects again after an error.
   const auto is_own_write = [&](const Write& write) {
     const Connection& one = traffic.connection(write);
-    return one.client == own.client && (write.error != 0 || one.client.starts_with("process ")) &&
+    return one.client == own.client && (write.error != 0 || one.origin.starts_with("process ")) &&
            one.closed_us > own.opened_us - 10 * second_us;
   };
-  return own.opened_us >= traffic.recording.from_us &&
+  return own.opened_us >= traffic.recording.from_us && own.has_recorded_end &&
+         !traffic.model.full &&
          std::ranges::none_of(all_at(traffic.writes, lookup.topic), is_own_write) &&
          std::ranges::all_of(std::views::values(traffic.connections), [&](const Connection& one) {
            return one.closed_us < own.opened_us || one.client != own.client ||
@@ -231,7 +233,7 @@ Diagnosis early_exit(const Traffic& traffic, const TopicLookup& lookup) {
               in_backticks(lookup.client_id), in_backticks(lookup.topic),
               work.at(std::to_underlying(role)))
       .saying("The topic has {}, numbered from 0. {}",
-              amount(traffic.partition_count(lookup.topic), "partition"),
+              amount(exactly(traffic.partition_count(lookup.topic)), "partition"),
               missing.empty() ? "No broker can see a client's queue or errors." : missing);
 }
 
@@ -243,12 +245,13 @@ void topic_exists(const Traffic& traffic, const TopicUses& uses, Diagnoses& foun
     if (seen.insert(change.topic).second &&
         has_error(change, kafka::ErrorCode::TopicAlreadyExists) && partitions > 0 &&
         change.partitions > 0 && change.partitions != partitions) {
-      const bool is_automatic = all_at(uses, change.topic).miss != nullptr &&
+      const bool is_automatic = all_at(uses, change.topic).miss != nullptr && traffic.is_whole() &&
                                 !all_at(traffic.model.topics, change.topic).created;
       found.push_back(Diagnosis("topic-exists", info, "topic.md", {change}, change.topic)
                           .titled("Client {} wanted to create {} with {}, but it exists with {}.",
                                   in_backticks(change.client_id), in_backticks(change.topic),
-                                  amount(change.partitions, "partition"), partitions)
+                                  amount(exactly(change.partitions), "partition"),
+                                  exactly(partitions))
                           .saying("The request changed nothing.{}",
                                   is_automatic ? " A client's lookup had created the topic." : ""));
     }

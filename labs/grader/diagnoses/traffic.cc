@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "labs/grader/diagnoses/statuses.h"
+#include "labs/grader/model/clients/fetched_records.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/record_batch.h"
 
@@ -23,6 +24,8 @@ void read_states(Traffic& traffic) {
                role != nullptr && (role->leader == event.node || event.node == 0)) {
       state_of(role->partition).leader = event.node;
       state_of(role->partition).isr = role->isr;
+    } else if (const auto* layout = std::get_if<kafka::evidence::PartitionLayout>(&event.state)) {
+      state_of(layout->partition).replicas = layout->replicas;
     } else if (const auto* quorum = std::get_if<kafka::evidence::QuorumState>(&event.state)) {
       traffic.quorums[event.node][event.time_us] = *quorum;
     }
@@ -75,10 +78,18 @@ Traffic::Traffic(Recording source, History history)
       break;
     }
   }
+  for (const Exchange& one : model.exchanges) {
+    if (one.header.api_key == std::to_underlying(kafka::ApiKey::ShareGroupHeartbeat)) {
+      share_groups.insert(subject_of(one.header, one.request).group);
+    }
+  }
   read_states(*this);
   read_existence(*this);
   deleted_groups_us = group_deletions(model);
   for (Write& write : batches) {
+    if (write.batch.empty() || (exchange(write).cut && !exchange(write).response)) {
+      cut_topics_.insert(write.topic);
+    }
     const bool is_other = write.batch.empty() || is_before_deletion(write.topic, write.arrived_us);
     (is_other ? other_writes : writes[write.topic]).push_back(std::move(write));
   }
@@ -93,6 +104,16 @@ Traffic::Traffic(Recording source, History history)
 
 const Connection& Traffic::connection(const Fact& fact) const {
   return all_at(connections, fact.connection);
+}
+
+bool Traffic::was_interrupted(const Fact& fact) const {
+  const auto has_fault = [&](const Fact& one) {
+    return one.incarnation == fact.incarnation &&
+           (one.is_dropped || exchange(one).fault.is_crash());
+  };
+  return fact.incarnation >= 0 && (model.incarnations[static_cast<size_t>(fact.incarnation)].is ==
+                                       kafka::evidence::ProgramState::Is::Killed ||
+                                   std::ranges::any_of(model.requests, has_fault));
 }
 
 int64_t Traffic::connected_until_us(const Fact& fact) const {
@@ -137,7 +158,19 @@ std::string Traffic::setting(const std::string& topic, const std::string& name) 
 }
 
 bool Traffic::has_offset_gaps(const std::string& topic) const {
-  return is_compacted(topic) || std::ranges::count(model.records, topic, &Record::topic) > 0;
+  const bool may_lack_transactions =
+      !is_whole() && (cluster.nodes.empty() || topics.contains("__transaction_state"));
+  return is_compacted(topic) || may_lack_transactions ||
+         std::ranges::count(model.records, topic, &Record::topic) > 0;
+}
+
+int64_t Traffic::delivered_until(const Fetch& fetch) const {
+  if (fetch.bytes <= int64_t{kafka::evidence::hole_head_bytes}) {
+    return fetch.next;
+  }
+  Fetched got;
+  got.add(fetch, response_to(fetch), 0);
+  return got.positions[fetch.partition].offset;
 }
 
 int64_t Traffic::last_asked_us(const Fetch& last) const {
@@ -194,6 +227,14 @@ bool has_new_partitions(const Traffic& traffic, const std::string& topic, const 
     return change.api == kafka::ApiKey::CreatePartitions && change.error == 0 &&
            change.topic == topic && change.frame > since.frame;
   });
+}
+
+bool is_from_node(const Exchange& exchange) {
+  using kafka::ApiKey;
+  const auto api = static_cast<ApiKey>(exchange.header.api_key);
+  return kafka::api_info(api).on_broker.empty() || api == ApiKey::WriteTxnMarkers ||
+         kafka::name(api).contains("ShareGroupState") ||
+         (api == ApiKey::AddPartitionsToTxn && exchange.header.api_version >= 4);
 }
 
 int64_t records_in(const Writes& writes) {

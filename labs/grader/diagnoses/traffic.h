@@ -35,6 +35,7 @@ using Writes = std::vector<const Write*>;  // to one topic
 struct PartitionState {
   int leader = -1;
   std::vector<int32_t> isr;
+  std::vector<int32_t> replicas;
   std::map<int, std::pair<int64_t, kafka::evidence::LogState>> logs;  // by node, with their time
 };
 
@@ -60,6 +61,15 @@ struct Traffic {
   kafka::ApiKey api(const Fact& fact) const {
     return static_cast<kafka::ApiKey>(exchange(fact).header.api_key);
   }
+  bool is_whole() const { return recording.is_whole && !model.full; }
+  // No later request is missing.
+  bool has_all_since(const Fact& fact) const {
+    return !model.full && (recording.is_whole || fact.arrived_us > recording.from_us);
+  }
+  // `writes` lacks no batch of a request that was too large to be recorded whole.
+  bool has_all_batches(const std::string& topic) const { return !cut_topics_.contains(topic); }
+  // The grader crashed or killed the request's program, or made one of its requests fail.
+  bool was_interrupted(const Fact& fact) const;
   // Returns when the request's connection closed, or the end of the recording.
   int64_t connected_until_us(const Fact& fact) const;
   // Returns when the request's client closed its last connection, or INT64_MAX.
@@ -74,9 +84,11 @@ struct Traffic {
   bool is_compacted(const std::string& topic) const {
     return setting(topic, "cleanup.policy").contains("compact");
   }
-  // A transaction's marker takes an offset, and compaction leaves gaps.
+  // Not every offset may be a record: a transaction's marker takes one, and compaction leaves gaps.
   bool has_offset_gaps(const std::string& topic) const;
   kafka::FetchResponse::PartitionData response_to(const Fetch& fetch) const;
+  // The response certainly had the offsets before this one. Of a long one, `next` is an upper bound.
+  int64_t delivered_until(const Fetch& fetch) const;
   // Until when the broker had this Fetch, or one that repeats it in a fetch session.
   int64_t last_asked_us(const Fetch& last) const;
   // Of a write or a commit. Open: it is in no transaction, or the recording lacks the end.
@@ -101,6 +113,7 @@ struct Traffic {
       commits;  // accepted and not aborted; by group
   std::map<Place, PartitionState> partition_states;
   std::map<std::string, Members> groups;
+  std::set<std::string> share_groups;
   std::map<std::string, int64_t> deleted_groups_us;
   std::map<int, std::map<int64_t, kafka::evidence::QuorumState>> quorums;  // by node and time
 
@@ -111,6 +124,7 @@ struct Traffic {
   std::set<std::string> reachable;  // addresses, from this machine
 
  private:
+  std::set<std::string> cut_topics_;
   mutable std::pair<uint64_t, kafka::FetchResponse> last_response_;  // with its frame
 };
 
@@ -119,6 +133,8 @@ std::map<std::string_view, Writes> by_producer(const std::vector<Write>& writes)
 Writes latest_run(const Traffic& traffic, const Writes& writes);
 bool has_new_partitions(const Traffic& traffic, const std::string& topic, const Fact& since);
 int64_t records_in(const Writes& writes);
+// Only brokers and controllers send this request.
+bool is_from_node(const Exchange& exchange);
 
 // The keys and values of its first records.
 std::vector<std::pair<std::optional<std::string>, std::string>> sample_of(const Write& write,

@@ -45,6 +45,10 @@ size_t kind_of(const std::vector<Entry>& entries) {
   if (request && response != entries.end() && weight_of(*response) < decoded_weight_max) {
     const kafka::RequestHeader& header = request->header;
     const std::string whole = kafka::evidence::fill_holes(*response);
+    // Only some of these heartbeats have a subscription or an assignment, which makes them longer.
+    if (header.api_key == std::to_underlying(kafka::ApiKey::ConsumerGroupHeartbeat)) {
+      kind += std::to_string(first.frame.size() + whole.size());
+    }
     const auto frame = kafka::decode_response_frame(
         kafka::bytes_of(whole), static_cast<kafka::ApiKey>(header.api_key), header.api_version);
     for (const Status& status : statuses_in(header, frame ? kafka::text_of(frame->body) : "")) {
@@ -179,7 +183,7 @@ void Window::retire_oldest() {
   }
 }
 
-// Keeps the run, the first layout of each partition, and the latest state of each leader and group.
+// Keeps the run, the first layout of each partition, and the latest leader, truncation and group.
 void Window::keep_state(uint64_t position) {
   constexpr size_t states_max = 10'000;
   const Entry& entry = items_.at(position).entries.front();
@@ -187,7 +191,7 @@ void Window::keep_state(uint64_t position) {
   const auto kind = kafka::evidence::kind_of(entry.text);
   const bool is_layout = kind.is == Is::Layout;
   if (entry.type != Type::Run && !is_layout && kind.is != Is::Leader && kind.is != Is::Quorum &&
-      kind.is != Is::Group) {
+      kind.is != Is::Group && kind.is != Is::Truncation) {
     erase(position);
     return;
   }

@@ -15,7 +15,8 @@ std::optional<Diagnosis> tiny_batches(const Traffic& traffic, const Writes& writ
   const Writes run = latest_run(traffic, writes);
   const int64_t batches = std::ssize(run);
   if (batches < enough_to_count || records_in(run) >= 2 * batches ||
-      run.back()->batch.size() > tiny_bytes) {
+      run.back()->batch.size() > tiny_bytes ||
+      run.back()->arrived_us - run[run.size() - 1 - step]->arrived_us > step_us_max) {
     return std::nullopt;
   }
   int64_t quick = 0;
@@ -23,13 +24,22 @@ std::optional<Diagnosis> tiny_batches(const Traffic& traffic, const Writes& writ
     const bool is_own = traffic.connection(*run[i]).client == traffic.connection(*run[0]).client;
     quick += is_own && run[i]->arrived_us - run[i - step]->arrived_us < step_us_max ? 1 : 0;
   }
-  if (2 * quick < batches) {
+  const Write& last = *run.back();
+  // With request and reply, each record must wait for one from another topic.
+  const auto causes = std::ranges::count_if(traffic.model.fetches, [&](const Fetch& fetch) {
+    const int32_t process = traffic.exchange(fetch).process.id;
+    return fetch.is_delivery() && fetch.topic != last.topic &&
+           fetch.handled_us > run[0]->arrived_us && fetch.handled_us < last.arrived_us &&
+           process == traffic.exchange(last).process.id;
+  });
+  if (2 * quick < batches || 4 * causes > batches) {
     return std::nullopt;
   }
-  const Write& last = *run.back();
+  const bool is_complete = traffic.has_all_since(*run[0]) && traffic.has_all_batches(last.topic);
   return Diagnosis("tiny-batches", info, "batching.md", {*run.front(), last})
       .titled("Client {} sent {} to {} in {}.", in_backticks(last.client_id),
-              amount(records_in(run), "record"), in_backticks(last.topic), amount(batches, "batch"))
+              amount(counted(records_in(run), is_complete), "record"), in_backticks(last.topic),
+              amount(counted(batches, is_complete), "batch"))
       .saying("They came in quick succession, so many records could have shared a batch.")
       .with(Remedy::BatchMore);
 }
@@ -38,7 +48,9 @@ std::optional<Diagnosis> client_per_record(const Traffic& traffic, const Writes&
   constexpr size_t connections_min = 10;
   std::set<uint64_t> connections;
   for (const Write* write : writes | std::views::reverse) {
-    if (write->count != 1 || write->error > 0 || !connections.insert(write->connection).second) {
+    if (write->count != 1 || write->error > 0 || !traffic.has_all_since(*write) ||
+        traffic.connection(*write).origin != traffic.connection(*writes.back()).origin ||
+        !connections.insert(write->connection).second) {
       break;
     }
   }
@@ -49,61 +61,26 @@ std::optional<Diagnosis> client_per_record(const Traffic& traffic, const Writes&
   }
   return Diagnosis("client-per-record", info, "producer.md", {*writes[writes.size() - 2], last})
       .titled("Client {} opened a connection for each of its last {} records to {}.",
-              in_backticks(last.client_id), connections.size(), in_backticks(last.topic))
+              in_backticks(last.client_id), exactly(std::ssize(connections)),
+              in_backticks(last.topic))
       .saying("One producer for all records would connect once, and could batch them.");
 }
 
-std::optional<Diagnosis> slow_producer(const Traffic& traffic, const Writes& writes) {
-  constexpr size_t compared = 3;
-  const Write& last = *writes.back();
-  int64_t wait_ms = 0;
-  size_t waits = 0;
-  for (size_t i = writes.size() - 1; i > 0 && waits < compared; --i) {
-    const Write& write = *writes[i];
-    const int64_t gap_ms = (write.arrived_us - writes[i - 1]->arrived_us) / 1000;
-    if (gap_ms < 50) {
-      continue;  // another partition's batch
-    }
-    wait_ms = write.arrived_us / 1000 - std::max<int64_t>(write.timestamp_ms, 0);
-    // A producer that waits for the previous response does not wait for its batch to fill.
-    const int64_t idle_ms =
-        (write.arrived_us - std::max(writes[i - 1]->arrived_us, writes[i - 1]->answered_us)) / 1000;
-    if (std::min(wait_ms, idle_ms) < 900 || wait_ms > gap_ms + 50 ||
-        traffic.connection(write).opened_us > writes[i - 1]->arrived_us) {
-      break;
-    }
-    ++waits;
-  }
-  if (waits < compared || traffic.connection(last).library == Library::ConsoleTool) {
-    return std::nullopt;
-  }
-  return Diagnosis("slow-producer", info, "batching.md", {last})
-      .titled("Client {} sends a batch to {} only after about {} ms.", in_backticks(last.client_id),
-              in_backticks(last.topic), wait_ms)
-      .saying("Its latest batches arrived that long after their first record's timestamp.")
-      .with(Remedy::SendSooner);
-}
-
+// A program may give its records any event time, but hardly one in January 1970.
 std::optional<Diagnosis> old_timestamps(const Traffic& traffic, const Writes& writes) {
-  constexpr int64_t day_ms = 86'400'000;
   const Write& last = *writes.back();
-  const int64_t setting = traffic.number_setting(last.topic, "retention.ms");
-  const int64_t age_ms = last.arrived_us / 1000 - std::max<int64_t>(last.timestamp_ms, 0);
-  if (!last.took_effect() || last.timestamp_ms <= 0 || setting < 0 ||
-      age_ms < std::max(setting > 0 ? setting : 7 * day_ms, day_ms) ||
-      traffic.is_compacted(last.topic) ||
+  if (!last.took_effect() || last.timestamp_ms < 1'000'000'000 ||
+      last.timestamp_ms > 10'000'000'000 ||
+      traffic.number_setting(last.topic, "retention.ms") < 0 || traffic.is_compacted(last.topic) ||
       traffic.setting(last.topic, "message.timestamp.type") == "LogAppendTime") {
     return std::nullopt;
   }
-  const bool is_in_seconds =
-      last.timestamp_ms > 1'000'000'000 && last.timestamp_ms < 10'000'000'000;
   return Diagnosis("old-timestamps", info, "retention.md", {last})
-      .titled("Client {} writes records to {} whose timestamps are {} old.",
-              in_backticks(last.client_id), in_backticks(last.topic),
-              amount(age_ms / day_ms, "day"))
-      .saying("Retention uses these timestamps, so it may delete the records at its next check. {}",
-              is_in_seconds ? "The timestamps look like seconds, but Kafka expects milliseconds."
-                            : "To keep old records, raise the topic's `retention.ms`.");
+      .titled("Client {} wrote a record to {} with the timestamp {}, which is in 1970.",
+              in_backticks(last.client_id), in_backticks(last.topic), exactly(last.timestamp_ms))
+      .saying(
+          "Kafka expects milliseconds, not seconds. Retention uses the timestamps, so it may "
+          "delete such records at its next check.");
 }
 
 }  // namespace
@@ -111,7 +88,7 @@ std::optional<Diagnosis> old_timestamps(const Traffic& traffic, const Writes& wr
 void diagnose_writes(const Traffic& traffic, Diagnoses& found) {
   for (const auto& [topic, all] : traffic.writes) {
     for (const auto& [name, writes] : by_producer(all)) {
-      for (const auto find : {tiny_batches, client_per_record, slow_producer, old_timestamps}) {
+      for (const auto find : {tiny_batches, client_per_record, old_timestamps}) {
         if (const auto one = find(traffic, writes)) {
           found.emplace_back(*one).topic = topic;
         }

@@ -211,7 +211,7 @@ def paused_partition(s: Scene) -> Steps:
         yield "resumed"
 
 
-@scenarios.add("librdkafka", again=[info("redelivered", group=GROUP)])
+@scenarios.add("librdkafka", again=[info("redelivered", "fetched 3 records", group=GROUP)])
 def kill_before_the_commit(s: Scene) -> Steps:
     s.write(5)
     member = "c.consumer(session_timeout_ms=3000, heartbeat_interval_ms=300)"
@@ -277,7 +277,7 @@ def missing_codec(s: Scene) -> Steps:
         yield "crashed"
 
 
-@scenarios.add("kafkajs", busy=[info("no-commits", "over 10 s ago", group=GROUP)])
+@scenarios.add("kafkajs", busy=[])
 def slow_handler(s: Scene) -> Steps:
     s.write()
     with kafkajs.consumer(s, workSeconds=25), s.clock():
@@ -291,3 +291,36 @@ def consumer_of_a_missing_partition(s: Scene) -> Steps:
     with s.process(code) as process:
         assert process.wait(60) == 0
     yield "exited"
+
+
+@scenarios.add("librdkafka", waiting=[info("no-commits", "over 30 s", group=GROUP)])
+def member_that_never_commits(s: Scene) -> Steps:
+    s.write()
+    with s.member():
+        time.sleep(30)
+        yield "waiting"
+
+
+@scenarios.add("librdkafka", stalled=[info("stuck-consumer", "offset 0 in partition 1 of", group=GROUP)], fixed=[])
+def partition_that_stalls_while_another_advances(s: Scene) -> Steps:
+    s.create(partitions=2)
+    with s.producer() as producer, s.consumer() as consumer:
+        for offset in range(1, 17):
+            for partition in (0, 1):
+                s.send(producer, [None], partition=partition)
+            s.read(consumer, 2)
+            s.commit(consumer, offset)
+            time.sleep(2)
+        yield "stalled"
+        consumer.commit(asynchronous=False)
+        yield "fixed"
+
+
+@scenarios.add("librdkafka", read=[info("not-compacted", "`min.compaction.lag.ms=31536000000`", topic=TOPIC)])
+def compaction_with_a_long_lag(s: Scene) -> Steps:
+    s.create(config={"cleanup.policy": "compact", "segment.ms": "100", "min.compaction.lag.ms": "31536000000"})
+    for _ in range(3):
+        s.write(key=b"acme")
+        time.sleep(0.2)
+    s.consume(3, 3)
+    yield "read"

@@ -97,3 +97,36 @@ def commits_that_wait_for_a_follower(s: Scene) -> Steps:
         time.sleep(11)  # after which a consumer that sends no commit would get `stuck-consumer`
         yield "cut"
         s.cluster("heal")
+
+
+@scenarios.add(
+    "librdkafka",
+    setup=three_brokers,
+    stopped=[problem("persistent-error", "partition 1, which is stored on node 2", error="LEADER_NOT_AVAILABLE")],
+    started=[],
+)
+def partition_without_a_leader(s: Scene) -> Steps:
+    s.tool(f"kafka-topics.sh --create --topic {TOPIC} --replica-assignment 1,2,3")
+    s.cluster("stop 2")
+    with s.producer() as producer:
+        producer.produce(TOPIC, b"x", partition=1)
+        yield "stopped"
+        s.cluster("restart 2")
+        assert producer.flush(60) == 0
+    yield "started"
+
+
+@scenarios.add("librdkafka", setup=three_brokers, ended=[])
+def safe_round_of_the_two_broker_exercise(s: Scene) -> Steps:
+    """The write times out at node 1 and succeeds at node 2."""
+    s.tool(f"kafka-topics.sh --create --topic {TOPIC} --replica-assignment 1:2 --config min.insync.replicas=1")
+    with s.producer(enable_idempotence=True, request_timeout_ms=1000) as producer:
+        s.send(producer, [None])
+        s.cluster("cut 1 2")
+        send_five_orders(producer)
+        wait_until(lambda: "REQUEST_TIMED_OUT" in s.summaries(), "a timeout", interval=0.5)
+        kill_the_leader(s)
+        s.cluster("heal")
+        assert producer.flush(60) == 0
+    s.cluster("restart 1")
+    yield "ended"

@@ -120,6 +120,23 @@ def busy_member_in_a_rebalance(s: Scene) -> Steps:
             yield "waiting"
 
 
+BLOCKED = problem("slow-rebalance", "for client `busy`", group=GROUP)
+
+
+@scenarios.add("librdkafka", stopped=[BLOCKED], fixed=[])
+def waiting_member_that_is_stopped(s: Scene) -> Steps:
+    s.write()
+    with s.consumer(client_id="busy") as busy:
+        s.read(busy, 1)
+        s.commit(busy, 1)
+        with s.process("with c.consumer(client_id='late') as m: m.poll(14); print(); m.poll(60)") as late:
+            assert late.stdout and late.stdout.readline()
+        yield "stopped"
+    s.write()
+    s.consume(1, 2)
+    yield "fixed"
+
+
 @scenarios.add("librdkafka", restless=[info("frequent-rebalances", group=GROUP)])
 def members_that_come_and_go(s: Scene) -> Steps:
     s.create(partitions=2)

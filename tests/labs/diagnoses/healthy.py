@@ -1,6 +1,9 @@
 """Correct programs, which must not be told to change anything."""
 
 import time
+from typing import Any
+
+from confluent_kafka import OFFSET_END, TopicPartition
 
 from labs.diagnoses import kafkajs
 from labs.diagnoses.scenario import Scenarios, Steps
@@ -10,6 +13,7 @@ from support import nodes, word_count
 from support.clusters import wait_until
 
 scenarios = Scenarios()
+FROM_THE_START = "share.auto.offset.reset=earliest"
 
 
 def lags(s: Scene) -> set[str]:
@@ -111,3 +115,83 @@ def quiet_partition_in_a_fetch_session(s: Scene) -> Steps:
     with s.member():
         time.sleep(7)
         yield "waiting"
+
+
+@scenarios.add("librdkafka", answered=[])
+def request_and_reply(s: Scene) -> Steps:
+    for topic in (TOPIC, "replies"):
+        s.create(topic=topic)
+    with s.producer(linger_ms=0) as producer, s.consumer(TOPIC, "replies", enable_auto_commit=True) as consumer:
+        for topic in (TOPIC, "replies") * 120:
+            s.send(producer, [None], topic=topic)
+            s.read(consumer, 1)
+    yield "answered"
+
+
+@scenarios.add("librdkafka", before_the_first=[], before_the_second=[])
+def rare_commits(s: Scene) -> Steps:
+    s.create()
+    with s.consumer() as consumer:
+        for offset, step in enumerate(("before_the_first", "before_the_second"), 1):
+            s.write()
+            s.read(consumer, 1)
+            time.sleep(15)
+            yield step
+            s.commit(consumer, offset)
+
+
+@scenarios.add("librdkafka", windows=[], last_year=[])
+def old_event_times(s: Scene) -> Steps:
+    s.create()
+    with s.producer(linger_ms=0) as producer:
+        for _ in range(5):
+            window_start_ms = int(time.time() * 1000)
+            time.sleep(1.2)
+            s.send(producer, [None], timestamp=window_start_ms)
+        yield "windows"
+        s.send(producer, [None], timestamp=window_start_ms - 365 * 86_400_000)
+        yield "last_year"
+
+
+@scenarios.add("tools", acknowledged=[])
+def share_consumer(s: Scene) -> Steps:
+    s.restart({"share.coordinator.state.topic.num.partitions": "1"})
+    s.tool(f"kafka-configs.sh --alter --entity-type groups --entity-name {GROUP} --add-config {FROM_THE_START}")
+    s.write(10)
+    s.tool(f"kafka-console-share-consumer.sh --topic {TOPIC} --group {GROUP} --max-messages 10")
+    yield "acknowledged"
+
+
+@scenarios.add(read=[])
+def consumer_of_new_records(s: Scene) -> Steps:
+    s.write(10)
+    with s.consumer(auto_offset_reset="latest", enable_auto_commit=True) as consumer:
+        wait_until(lambda: s.poll(consumer) or s.current(code="started-at-end"), "it has started", interval=0.5)
+        s.write()
+        s.read(consumer, 1)
+    yield "read"
+
+
+@scenarios.add("librdkafka", moved=[])
+def program_that_moves_to_the_end(s: Scene) -> Steps:
+    """librdkafka does not ask for the committed offset, which the group has."""
+
+    def to_the_end(consumer: Any, _partitions: list[Any]) -> None:
+        consumer.assign([TopicPartition(TOPIC, 0, OFFSET_END)])
+
+    s.write(15)
+    s.consume(10, 10)
+    with s.consumer(client_id="tail") as consumer:
+        consumer.subscribe([TOPIC], on_assign=to_the_end)
+        wait_until(lambda: s.poll(consumer) or "from offset 15" in s.summaries(), "it has fetched", interval=0.5)
+    yield "moved"
+
+
+@scenarios.add("librdkafka", read=[])
+def reader_that_starts_over(s: Scene) -> Steps:
+    s.write(3)
+    with s.reader() as consumer:
+        for _ in range(6):
+            s.read(consumer, 3)
+            consumer.seek(TopicPartition(TOPIC, 0, 0))
+    yield "read"

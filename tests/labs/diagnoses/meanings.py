@@ -1,7 +1,10 @@
 """What each code means, for notes/manual/diagnosis_codes.md."""
 
 MEANINGS = {
-    "started-at-end": "The consumer had no committed offset, and started at the end of a partition that has records.",
+    "started-at-end": (
+        "The consumer started at the end of a partition that has records, and has received nothing since. It is a "
+        "problem if its group had no committed offset there."
+    ),
     "already-committed": "The group resumed at its committed offset, which is the end of the partition.",
     "unknown-topic": (
         "The topic does not exist, or a client's lookup created it. The text suggests a topic with a similar name,"
@@ -11,8 +14,7 @@ MEANINGS = {
         "A member has no partition, because the group has more members than partitions or because of the assignor."
     ),
     "open-transaction": (
-        "A `read_committed` consumer waits at the first offset of an open transaction. After 5 seconds, this is a "
-        "problem."
+        "A `read_committed` consumer waits at the first offset of a transaction that has been open for 5 seconds."
     ),
     "waiting-for-member": (
         "A member disconnected without leaving, and the group waits, or has waited, for its session to time out."
@@ -22,8 +24,8 @@ MEANINGS = {
     "not-fetching": "A member owns a partition in which a record has waited for 10 seconds, and does not fetch it.",
     "log-emptied": "All records of the topic were deleted before the consumer started.",
     "no-commits": (
-        "The group has committed nothing for 10 seconds after a delivery, or it fetched the same records again "
-        "after a restart."
+        "The group did not start at the end, and has committed nothing for 30 seconds after a delivery. Or it fetched "
+        "the same records again after a restart."
     ),
     "commit-off-by-one": (
         "The group's commit stays at the offset of the last record. A transaction marker is not a record."
@@ -36,12 +38,13 @@ MEANINGS = {
         "leader."
     ),
     "stuck-consumer": (
-        "The consumer keeps fetching the same record, or its commit has stayed before a delivered record for 10 "
-        "seconds."
+        "A member keeps fetching the same record, or the commit of one partition has stayed before a delivered record"
+        " for 30 seconds. A group whose earlier commits were slow gets more time."
     ),
     "session-expired": "The coordinator removed a member that had sent no heartbeat within its session timeout.",
     "redelivered": (
-        "A member disconnected without leaving, and the partition's next owner received the uncommitted records again."
+        "A member disconnected without leaving, and the next owner of its partitions fetched the uncommitted records "
+        "again."
     ),
     "commit-went-back": "A member's latest commit is lower than an earlier one.",
     "commit-ignored": "A member did not start at the group's committed offset.",
@@ -53,22 +56,27 @@ MEANINGS = {
         "flush does this."
     ),
     "acknowledged-then-lost": "A new leader did not have records that the previous leader had acknowledged.",
-    "log-truncated": "A replica removed records that the new leader did not have.",
+    "log-truncated": (
+        "A replica removed records that the new leader did not have, and whose producer may not have used `acks=all`."
+    ),
     "possible-loss": "A leader was killed while a producer without `acks=all` was connected.",
     "commit-ahead": "A member committed an offset beyond the end of the partition.",
     "unassigned-partition": "A partition of a subscribed topic has no owner in a stable group.",
     "different-subscriptions": (
         "The members of one group subscribe to different topics. It is a problem if a partition has no owner."
     ),
-    "shared-group": "Clients with unrelated client IDs divide a topic because they share a group.",
-    "unread-partitions": "A consumer chooses its own partitions, and nobody reads another partition that has records.",
-    "old-timestamps": "New records have timestamps that are older than the topic's retention time.",
+    "shared-group": ("Clients whose IDs are unrelated words divide a topic because they share a group."),
+    "unread-partitions": ("A consumer chooses its own partitions, and leaves out another one that has records."),
+    "old-timestamps": ("A new record has a timestamp in seconds instead of milliseconds."),
     "split-key": (
         "One key went to two partitions. It is a problem if two libraries chose different partitions for the key."
     ),
     "retry-reordered": "A later batch overtook the retry of a producer without idempotence.",
     "aborted-records": "A consumer received aborted records, or a `read_committed` consumer found no others.",
-    "not-compacted": "A consumer received an older value of a key whose newer value is in the active segment.",
+    "not-compacted": (
+        "A consumer received an older value of a key, because of `min.compaction.lag.ms` or because the newer value "
+        "is in the active segment."
+    ),
     "not-deleted": "A consumer received a record that is older than the topic's `retention.ms`.",
     "record-too-large": "A batch exceeded the topic's `max.message.bytes`.",
     "key-required": "A compacted topic got a record without a key.",
@@ -97,17 +105,23 @@ MEANINGS = {
     "wrong-security-protocol": "The client and the listener disagree about TLS or SASL.",
     "authentication-failed": "The broker rejected the client's SASL mechanism or credentials.",
     "hot-key": (
-        "The producers have written at least 100 records since the last time that none of them was connected, and "
-        "one key has most of those records."
+        "Of the last 100 or more records, most went to one partition, and most of the examined ones have one key."
     ),
-    "tiny-batches": "A producer sent at least 100 batches in quick succession, with fewer than two records on average.",
-    "client-per-record": "Each of a producer's last 10 records came on a new connection.",
+    "tiny-batches": (
+        "A producer sent at least 100 batches in quick succession, with fewer than two records on average, and did "
+        "not wait for records of another topic."
+    ),
+    "client-per-record": ("Each of a process's last 10 records came on a new connection."),
     "unused-partitions": (
-        "At least 20 records went to one of several partitions, or many records left a third of the partitions empty."
+        "At least 20 records in 10 batches went to one of several partitions, or many records left a third of the "
+        "partitions empty."
     ),
-    "slow-producer": "A producer held each of its last three batches for about a second or more.",
     "slow-fetch": "The broker held back a record for over 400 ms, because the consumer asked for a minimum of bytes.",
     "growing-lag": "A group's lag grew steadily although its commits advanced.",
     "frequent-rebalances": "Many members came and went within a minute, or one member keeps joining again.",
     "throttled": "A quota delayed the responses to the client.",
+}
+
+RETIRED = {
+    "slow-producer": "A broker cannot tell a producer that holds its batches from one that sets its own timestamps.",
 }

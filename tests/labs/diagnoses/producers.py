@@ -102,7 +102,7 @@ def lost_response(s: Scene) -> Steps:
     yield "fixed"
 
 
-@scenarios.add(wasteful=[info("client-per-record")], uneven=[info("hot-key", "`acme` has about 100 %")], fixed=[])
+@scenarios.add(wasteful=[info("client-per-record")], uneven=[info("hot-key", "`acme` is in 120 of the 120")], fixed=[])
 def uneven_and_wasteful_producers(s: Scene) -> Steps:
     s.create(partitions=3)
     for _ in range(10):
@@ -145,8 +145,9 @@ def flush_after_each_record(s: Scene) -> Steps:
     yield "fixed"
 
 
-@scenarios.add("kafka-python", slow=[info("slow-producer", "linger_ms", topic=TOPIC)], fixed=[])
+@scenarios.add("kafka-python", slow=[], fixed=[])
 def long_linger(s: Scene) -> Steps:
+    """On the wire, this looks like a producer that sets its timestamps itself."""
     s.create()
     for step, linger_ms in (("slow", 1000), ("fixed", 5)):
         with s.producer(linger_ms=linger_ms) as producer:
@@ -194,14 +195,14 @@ def topic_created_again(s: Scene) -> Steps:
         yield step
 
 
-@scenarios.add("librdkafka", uneven=[info("hot-key", "`acme` has about 100 %")])
+@scenarios.add("librdkafka", uneven=[info("hot-key", "`acme` is in 2 of the 2 examined")])
 def one_key_in_a_large_batch(s: Scene) -> Steps:
     s.create(partitions=15)
     s.write(700, key=b"acme", size=200, linger_ms=1000)
     yield "uneven"
 
 
-@scenarios.add("librdkafka", uneven=[info("unused-partitions", "60 batches, without keys", topic=TOPIC)])
+@scenarios.add("librdkafka", uneven=[info("unused-partitions", "60 batches", topic=TOPIC)])
 def fixed_partition_without_keys(s: Scene) -> Steps:
     s.create(partitions=3)
     with s.producer() as producer:

@@ -6,11 +6,17 @@ from collections import Counter, defaultdict
 
 from kafka.errors import for_code
 
-from labs.summaries.truth import ClientLog
+from labs.summaries.truth import ClientLog, Topic
 from support import schemas
 from support.heartbeats import Reader
 from support.producers import error_codes
 from support.wire import Wire
+
+LONG_MS = 1_800_000
+
+
+def sized(name: str) -> bytes:
+    return struct.pack(">h", len(name)) + name.encode()
 
 
 def outcome(answer: dict) -> str:
@@ -19,9 +25,9 @@ def outcome(answer: dict) -> str:
 
 class RawClient:
     def __init__(self, node, name: str, group: str = "") -> None:
+        self.log = ClientLog(name, group, requests=defaultdict(Counter))
         self.wire = Wire(node)
         self.wire.socket.settimeout(120)
-        self.log = ClientLog(name, group, requests=defaultdict(Counter))
         self.member = {"GenerationIdOrMemberEpoch": -1}
 
     def send(self, api: str, version: int, **fields) -> None:
@@ -39,29 +45,52 @@ class RawClient:
         self.log.requests[api][outcome(answer)] += 1
         return answer
 
-    def join(self, topic: str, version: int) -> None:
+    def join_fields(self, topics: list[str], version: int, session_ms: int) -> dict:
         """The subscription has the fields of version 0. kafka-go calls that version 1."""
-        group = {"GroupId": self.log.group, "ProtocolType": "consumer"}
-        named = struct.pack(">ih", 1, len(topic)) + topic.encode()
-        protocols = [{"Name": "range", "Metadata": struct.pack(">h", version) + named + struct.pack(">i", -1)}]
-        answer = {"MemberId": ""}
-        for _ in range(2):  # the first response only has the member id
-            timeouts = {"SessionTimeoutMs": 1_800_000, "RebalanceTimeoutMs": 60_000}
-            answer = self.ask("JoinGroup", 7, **group, **timeouts, MemberId=answer["MemberId"], Protocols=protocols)
+        metadata = struct.pack(">hi", version, len(topics)) + b"".join(map(sized, topics)) + struct.pack(">i", -1)
+        fields = {"GroupId": self.log.group, "ProtocolType": "consumer", "MemberId": self.member.get("MemberId", "")}
+        fields |= {"SessionTimeoutMs": session_ms, "RebalanceTimeoutMs": LONG_MS}
+        fields |= {"Protocols": [{"Name": "range", "Metadata": metadata}]}
+        if not fields["MemberId"]:  # the first response only has the member id
+            fields["MemberId"] = self.ask("JoinGroup", 7, **fields)["MemberId"]
+        return fields
+
+    def join(self, topics: list[str], owned: Topic | None = None, version: int = 0, count: int = 1) -> None:
+        """As the only member, which takes the first `count` partitions of `owned`."""
+        answer = self.ask("JoinGroup", 7, **self.join_fields(topics, version, LONG_MS))
         member = {"MemberId": answer["MemberId"]}
-        assignments = [member | {"Assignment": bytes(2) + named + struct.pack(">iii", 1, 0, -1)}]
-        generation = {"GenerationId": answer["GenerationId"], "ProtocolName": "range"}
-        assert (
-            outcome(self.ask("SyncGroup", 5, **group, **member, **generation, Assignments=assignments)) == "succeeded"
-        )
+        taken = sized(owned.name) + struct.pack(f">{count + 1}i", count, *range(count)) if owned else b""
+        assignment = struct.pack(">hi", 0, bool(owned)) + taken + struct.pack(">i", -1)
+        fields = {"GroupId": self.log.group, "ProtocolType": "consumer", "ProtocolName": "range"}
+        fields |= {"GenerationId": answer["GenerationId"], "Assignments": [member | {"Assignment": assignment}]}
+        assert outcome(self.ask("SyncGroup", 5, **member, **fields)) == "succeeded"
         self.member = member | {"GenerationIdOrMemberEpoch": answer["GenerationId"]}
-        self.log.subscription = [topic]
+        self.log.note_join(topics, {owned: set(range(count))} if owned else {})
+
+    def begin_to_join(self, topics: list[str]) -> None:
+        self.send("JoinGroup", 7, **self.join_fields(topics, 0, LONG_MS))
+        self.log.note_join(topics, None)
+        self.log.note_pending("JoinGroup")
+        self.log.membership = "joining"
+
+    def shorten_session(self) -> None:
+        """It joins again, and needs no later request to arrive in time."""
+        fields = self.join_fields(self.log.subscription or [], 0, session_ms=1000)
+        assert outcome(self.ask("JoinGroup", 7, **fields)) == "succeeded"
+        self.log.joins += 1
+
+    def leave(self, reason: str | None = None) -> None:
+        members = [{"MemberId": self.member.pop("MemberId"), "Reason": reason}]
+        assert outcome(self.ask("LeaveGroup", 5, GroupId=self.log.group, Members=members)) == "succeeded"
+        self.log.membership = f"left {reason or ''}"
+
+    def reconnect(self, node) -> None:
+        self.close()
+        self.wire, self.log.is_connected = Wire(node), True
 
     def delete_offset(self, group: str, topic: str, partition: int) -> bool:
         """OffsetDelete has no flexible version."""
-        name, group_id, topic_name = (
-            struct.pack(">h", len(one)) + one.encode() for one in (self.log.name, group, topic)
-        )
+        name, group_id, topic_name = map(sized, (self.log.name, group, topic))
         frame = struct.pack(">hhi", 47, 0, 0) + name + group_id + struct.pack(">i", 1) + topic_name
         frame += struct.pack(">ii", 1, partition)
         self.wire.socket.sendall(struct.pack(">i", len(frame)) + frame)
@@ -72,6 +101,6 @@ class RawClient:
         if is_killed:
             self.wire.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
         self.wire.close()
-        for outcomes in self.log.requests.values():
+        for outcomes in [*self.log.requests.values(), *self.log.batches.values()]:
             outcomes["abandoned"] += outcomes.pop("pending", 0)
         self.log.is_connected = self.log.is_waiting = False

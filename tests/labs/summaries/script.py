@@ -1,28 +1,38 @@
 """A seed draws the operations of clients on one broker. Each operation returns once its effect is visible."""
 
+import contextlib
 import random
 import uuid
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from pathlib import Path
 
 from kafka.record import MemoryRecords
 
+from labs.diagnoses.scene import BROKER_SETTINGS
 from labs.summaries import libraries
-from labs.summaries.raw_client import RawClient, outcome
+from labs.summaries.raw_client import LONG_MS, RawClient, outcome
 from labs.summaries.truth import ABORTED, MARKER, OPEN, RECORD, ClientLog, Topic, Truth
+from support import nodes
 from support.clusters import wait_until
 from support.producers import Identity, batch, fields_of
 
 UNRECORDED = "kraftlab-console"  # a live recording leaves this client out
 TOPICS = ["orders", "refunds"]
+IN_PYTHON = [one for one in libraries.LIBRARIES if one != "java"]
+SETTINGS = BROKER_SETTINGS | {"share.coordinator.state.topic.num.partitions": "1"}
+SETTINGS |= {  # the scripted members send no heartbeats
+    f"group.{kind}.{bound}session.timeout.ms": str(LONG_MS) for kind in ("consumer", "share") for bound in ("", "max.")
+}
 
 
 class Script:
     def __init__(self, node, seed: int, with_libraries: Sequence[str]) -> None:
         self.node, self.random, self.libraries = node, random.Random(seed), with_libraries
-        self.truth = Truth()
+        self.truth = Truth(node.bootstrap)
         self.groups = [f"group{number}" for number in range(self.random.randint(1, 10))]
         self.joined: set[str] = set()
         self.open: list[RawClient] = []
+        self.untouched: list[RawClient] = []  # open, too, but no operation picks them
         self.observer = RawClient(node, UNRECORDED)
         for name in [*TOPICS, "quiet"]:
             self.create(name, self.observer)
@@ -34,7 +44,7 @@ class Script:
         self.random.choices(list(weights), list(weights.values()))[0]()
 
     def finish(self) -> None:
-        for client in [*self.open, self.observer]:
+        for client in [*self.open, *self.untouched, self.observer]:
             client.wire.close()
 
     def until_success(self, api: str, version: int, **fields) -> dict:
@@ -73,6 +83,9 @@ class Script:
 
         wait_until(lambda: all(stored(group) == self.truth.offsets[group] for group in self.groups), "the offsets")
 
+    def members_of(self, group: str) -> list[dict]:
+        return self.until_success("DescribeGroups", 5, Groups=[group])["Groups"][0]["Members"]
+
     def await_markers(self, transactional_id: str) -> None:
         def state() -> str:
             answer = self.until_success("DescribeTransactions", 0, TransactionalIds=[transactional_id])
@@ -88,10 +101,19 @@ class Script:
         parts = (self.node.folder / "live").glob
         wait_until(lambda: any(last.log.name.encode() in one.read_bytes() for one in parts("*-*-*")), "it is recorded")
 
-    def create(self, name: str, admin: RawClient) -> None:
-        topic = self.truth.topics[name] = Topic(
-            name, [[] for _ in range(self.random.randint(1, 3) if name == "orders" else 1)]
-        )
+    def flood(self, connections: int = 1) -> None:
+        """All earlier requests become a sample. With 600 connections, the sample forgets the closed ones."""
+        for _ in range(connections):
+            filler = self.tool()
+            for _ in range(max(220 // connections, 1)):
+                filler.ask("ListGroups", 4, StatesFilter=["x" * 30_000])
+            filler.close()
+        for client in self.truth.clients:
+            client.is_exact, client.is_sampled = False, True
+
+    def create(self, name: str, admin: RawClient, partitions: int = 0) -> None:
+        partitions = partitions or (self.random.choice([1, 2, 3, 3]) if name == "orders" else 1)
+        topic = self.truth.topics[name] = Topic(name, [[] for _ in range(partitions)])
         wanted = {"Name": name, "NumPartitions": len(topic.logs), "ReplicationFactor": 1}
         assert outcome(admin.ask("CreateTopics", 7, Topics=[wanted], timeoutMs=60_000)) == "succeeded"
         self.await_logs(topic)
@@ -121,16 +143,17 @@ class Script:
         fields = {"Acks": acks, "TimeoutMs": 60_000, "TopicData": [{"Name": topic.name, "PartitionData": parts}]}
         if acks == 0:
             client.send("Produce", 9, **fields)
-            client.log.requests["Produce"]["without_acks"] += 1
+            client.log.requests["Produce"][result := "without_acks"] += 1
         else:
-            assert (outcome(client.ask("Produce", 9, **fields)) == "succeeded") == (acks != 2)
-        client.log.sent[topic] += sum(counts.values())
+            result = outcome(client.ask("Produce", 9, **fields))
+            assert (result == "succeeded") == (acks != 2)
         client.log.is_exact &= size * sum(counts.values()) < 60_000 or len(counts) == 1
         for at, count in counts.items():
+            client.log.note_batch(topic, at, count, result)
             topic.logs[at] += [RECORD] * count if acks != 2 else []
         self.await_logs(topic)
 
-    def transact(self) -> None:
+    def transact(self, end: str = "") -> tuple[Topic, int]:
         client = self.new_client("till")
         named = {"TransactionalId": client.log.name}
         answer = client.ask("InitProducerId", 5, **named, TransactionTimeoutMs=900_000, **fields_of(Identity()))
@@ -146,19 +169,21 @@ class Script:
             outcome(client.ask("TxnOffsetCommit", 5, **named, GroupId=group, GenerationId=-1, Topics=topics))
             == "succeeded"
         )
-        end = self.random.choices(["succeeded", "aborted", "unfinished"], [3, 3, 1])[0]
-        client.log.sent[topic] += count
+        end = end or self.random.choices(["succeeded", "aborted", "unfinished"], [3, 3, 1])[0]
+        client.log.note_batch(topic, at, count, "succeeded")
         client.log.in_transactions[end] += count
         self.truth.with_transactions.add(topic.name)
         client.log.commits[end] += 1
         topic.logs[at] += [{"succeeded": RECORD, "aborted": ABORTED, "unfinished": OPEN}[end]] * count
         if end == "succeeded":
             self.truth.offsets[group][topic.name, at] = offset
+            client.log.committed.append(((topic.name, at), offset))
         if end != "unfinished":
             assert outcome(client.ask("EndTxn", 5, **named, Committed=end == "succeeded")) == "succeeded"
             topic.logs[at].append(MARKER)
             self.await_markers(client.log.name)
         self.await_logs(topic)
+        return topic, at
 
     def consumer(self) -> RawClient:
         if client := self.earlier_client("reader"):
@@ -167,7 +192,8 @@ class Script:
         client = self.new_client("reader", group)
         client.ask("FindCoordinator", 4, CoordinatorKeys=[group])
         if group not in self.joined and self.random.random() < 0.4:
-            client.join(self.random.choice([*TOPICS, "odrers"]), version=self.random.randint(0, 1))
+            name = self.random.choice([*TOPICS, "odrers"])
+            client.join([name], self.truth.topics.get(name), version=self.random.randint(0, 1))
             self.joined.add(group)
         return client
 
@@ -178,9 +204,12 @@ class Script:
 
     def read(self) -> None:
         client, (topic, at) = self.consumer(), self.any_place()
-        log, is_committed = topic.logs[at], self.random.random() < 0.5
+        start = self.random.choice([0, self.random.randint(0, len(topic.logs[at]))])
+        self.read_from(client, topic, at, start, is_committed=self.random.random() < 0.5)
+
+    def read_from(self, client: RawClient, topic: Topic, at: int, start: int, is_committed: bool = False) -> None:
         client.ask("OffsetFetch", 7, GroupId=client.log.group, Topics=[{"Name": topic.name, "PartitionIndexes": [at]}])
-        start = offset = self.random.choice([0, self.random.randint(0, len(log))])
+        offset = start
         while True:  # until a response is empty
             answer = client.ask("Fetch", 12, IsolationLevel=int(is_committed), **self.fetch_fields(topic, at, offset))
             data = answer["Responses"][0]["Partitions"][0]["Records"]
@@ -189,25 +218,33 @@ class Script:
             if len(data) > 8192:
                 client.log.long_responses.add(topic.name)
             offset = list(iter(MemoryRecords(data).next_batch, None))[-1].next_offset
-        client.log.fetched[topic] += sum(
-            one != MARKER and not (is_committed and one == ABORTED) for one in log[start:offset]
-        )
+        got = topic.logs[at][start:offset]
+        skipped = got.count(ABORTED) if is_committed else 0
+        client.log.aborted[topic] += skipped
+        client.log.note_fetch(topic, at, start, range(offset, offset + 1), len(got) - got.count(MARKER) - skipped)
 
     def commit(self) -> None:
         client, (topic, at) = self.consumer(), self.any_place()
         offset = self.random.choice([len(topic.logs[at]), self.random.randint(0, len(topic.logs[at]) + 1)])
+        self.commit_at(client, topic, at, offset)
+
+    def commit_at(self, client: RawClient, topic: Topic, at: int, offset: int) -> None:
         topics = [{"Name": topic.name, "Partitions": [{"PartitionIndex": at, "CommittedOffset": offset}]}]
         result = outcome(client.ask("OffsetCommit", 8, GroupId=client.log.group, **client.member, Topics=topics))
         client.log.commits[result] += 1
         if result == "succeeded":
             self.truth.offsets[client.log.group][topic.name, at] = offset
+            client.log.committed.append(((topic.name, at), offset))
 
     def wait(self) -> None:
-        client, topic = self.new_client("waiter"), self.truth.topics["quiet"]
+        self.wait_at(self.new_client("waiter"))
+
+    def wait_at(self, client: RawClient) -> None:
+        topic, client.log.wait_ms = self.truth.topics["quiet"], 3_600_000
         client.ask("Fetch", 12, **self.fetch_fields(topic, 0, 0))
-        client.send("Fetch", 12, MaxWaitMs=3_600_000, MinBytes=1, **self.fetch_fields(topic, 0, 0))
-        client.log.requests["Fetch"]["pending"] += 1
-        client.log.fetched[topic] += 0
+        client.send("Fetch", 12, MaxWaitMs=client.log.wait_ms, MinBytes=1, **self.fetch_fields(topic, 0, 0))
+        client.log.note_pending("Fetch")
+        client.log.note_fetch(topic, 0, 0, range(1))
         client.log.is_waiting = True
         self.await_recording()
 
@@ -215,8 +252,8 @@ class Script:
         if not self.open:
             return
         client, is_killed = self.open.pop(self.random.randrange(len(self.open))), self.random.random() < 0.5
-        if client.log.subscription and not is_killed:
-            client.ask("LeaveGroup", 4, GroupId=client.log.group, Members=[{"MemberId": client.member["MemberId"]}])
+        if client.log.group in self.joined and "MemberId" in client.member and not is_killed:
+            client.leave()
             self.joined.remove(client.log.group)
         client.close(is_killed)
 
@@ -225,10 +262,14 @@ class Script:
         self.truth.has_unrecorded_change |= name == UNRECORDED
         return RawClient(self.node, name)
 
-    def delete_topic(self) -> None:
-        admin, name = self.admin(), self.random.choice(TOPICS)
+    def tool(self) -> RawClient:
+        return RawClient(self.node, "adminclient-1")
+
+    def delete_topic(self, admin: RawClient | None = None, name: str = "", partitions: int = 0) -> None:
+        admin, name = admin or self.admin(), name or self.random.choice(TOPICS)
         assert outcome(admin.ask("DeleteTopics", 5, TopicNames=[name], TimeoutMs=60_000)) == "succeeded"
         self.truth.topics[name].is_deleted = True
+        self.truth.deleted.add(name)
         for group, offsets in self.truth.offsets.items():
             self.truth.offsets[group] = {place: offset for place, offset in offsets.items() if place[0] != name}
         self.await_offsets()
@@ -239,7 +280,7 @@ class Script:
             ),
             "it is gone",
         )
-        self.create(name, admin)
+        self.create(name, admin, partitions)
         admin.close()
 
     def delete_offsets(self) -> None:
@@ -257,14 +298,15 @@ class Script:
         writer = ClientLog(f"writer-{len(self.truth.clients)}", is_connected=False)
         libraries.write(library, self.node.bootstrap, writer.name, topic.name, count)
         log += [RECORD] * count
-        writer.sent[topic] = count
+        writer.sent[topic], writer.written[topic] = count, {0}
         self.truth.clients.append(writer)
         self.await_logs(topic)
         if OPEN not in log:
             # It may close before its next Fetch, which would show where a long response ended.
             reader = ClientLog(f"loader-{len(self.truth.clients)}", is_connected=False, is_exact=False)
             reader.group = reader.name if library == "librdkafka" else ""
-            reader.fetched[topic] = log.count(RECORD)
+            reader.note_fetch(topic, 0, 0, range(len(log), len(log) + 1), log.count(RECORD))
+            reader.aborted[topic] = log.count(ABORTED)
             libraries.read(library, self.node.bootstrap, reader.name, topic.name, log.count(RECORD))
             self.truth.clients.append(reader)
 
@@ -273,11 +315,21 @@ class Script:
         self.node.kill()
         for client in self.truth.clients:
             client.is_exact = False
-        while self.open:
-            self.open.pop().close()
+        for client in [*self.open, *self.untouched]:
+            client.close()
+        self.open, self.untouched = [], []
         self.observer.close()
         self.node.start()
         self.observer = RawClient(self.node, UNRECORDED)
         self.await_coordinators()
         for topic in self.truth.topics.values():
             self.await_logs(topic)
+
+
+@contextlib.contextmanager
+def scripted(folder: Path, seed: int, with_libraries: Sequence[str] = IN_PYTHON) -> Iterator[Script]:
+    node = nodes.Kraftlab(folder, SETTINGS | {"kraftlab.live.path": folder / "live"})
+    with node, contextlib.ExitStack() as stack:
+        script = Script(node, seed, with_libraries)
+        stack.callback(script.finish)
+        yield script

@@ -1,7 +1,7 @@
-"""What the scripted clients did, by their own log, and where a report says something else."""
+"""What the scripted clients did, by their own log, and where a report omits something or has another number."""
 
 import dataclasses
-import re
+import time
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
@@ -13,6 +13,8 @@ class Topic:
     name: str
     logs: list[list[str]]  # what each offset of each partition holds
     is_deleted: bool = False
+    start: int = 0
+    codecs: set[str] = dataclasses.field(default_factory=set)
 
 
 @dataclasses.dataclass
@@ -22,17 +24,67 @@ class ClientLog:
     is_connected: bool = True
     is_exact: bool = True  # otherwise, the recording may lack a part of what it did
     long_responses: set[str] = dataclasses.field(default_factory=set)  # of which it has only the beginning
+    is_sampled: bool = False  # the recording may lack all of it
+    runs: int = 1  # processes, each of which did all of this
+    began_s: float = dataclasses.field(default_factory=time.time)
     subscription: list[str] | None = None
+    replaced: list[str] | None = None
+    pattern: str = ""
+    assignment: dict[Topic, set[int]] | None = None
+    membership: str = ""  # such as "joining", "member", "expired" or "left REASON"
+    members: int = 0
+    joins: int = 0  # of the latest member
     is_waiting: bool = False
+    wait_ms: int = 0
+    given_up: int = 0
+    overdue: str = ""  # a request that a working cluster would have answered
+    looked_up: list[str] = dataclasses.field(default_factory=list)
+    time_lookup: tuple[str, int] | None = None
+    batches: dict[Topic, Counter[str]] = dataclasses.field(default_factory=lambda: defaultdict(Counter))
+    written: dict[Topic, set[int]] = dataclasses.field(default_factory=lambda: defaultdict(set))
+    starts: dict[Topic, int] = dataclasses.field(default_factory=dict)
+    delivered: set[Topic] = dataclasses.field(default_factory=set)
+    # A range has the offsets at which a library may be. It is empty after an error.
+    positions: dict[Topic, dict[int, range]] = dataclasses.field(default_factory=lambda: defaultdict(dict))
+    aborted: dict[Topic, int | range] = dataclasses.field(default_factory=lambda: defaultdict(int))
+    committed: list[tuple[tuple[str, int], int]] = dataclasses.field(default_factory=list)
     sent: Counter[Topic] = dataclasses.field(default_factory=Counter)
     fetched: Counter[Topic] = dataclasses.field(default_factory=Counter)
     in_transactions: Counter[str] = dataclasses.field(default_factory=Counter)
     commits: Counter[str] = dataclasses.field(default_factory=Counter)
     requests: dict[str, Counter[str]] | None = None  # a library does not tell
 
+    def note_batch(self, topic: Topic, at: int, count: int, outcome: str) -> None:
+        self.sent[topic] += count
+        self.batches[topic][outcome] += 1
+        self.written[topic].add(at)
+
+    def note_fetch(self, topic: Topic, at: int, start: int, position: range, records: int = 0) -> None:
+        self.fetched[topic] += records
+        self.positions[topic][at] = position
+        if topic not in self.delivered:
+            self.starts[topic] = start
+        if position and position[0] > start:
+            self.delivered.add(topic)
+
+    def note_join(self, topics: list[str] | None, assignment: dict[Topic, set[int]] | None) -> None:
+        if self.membership == "member":
+            self.replaced = self.subscription
+        else:
+            self.members, self.joins, self.replaced = self.members + 1, 0, None
+        self.subscription, self.assignment, self.membership, self.joins = topics, assignment, "member", self.joins + 1
+
+    def note_pending(self, api: str) -> None:
+        assert self.requests is not None
+        self.requests[api]["pending"] += 1
+
 
 @dataclasses.dataclass
 class Truth:
+    address: str
+    has_majority: bool = True
+    deleted: set[str] = dataclasses.field(default_factory=set)
+    share_groups: set[str] = dataclasses.field(default_factory=set)
     topics: dict[str, Topic] = dataclasses.field(default_factory=dict)
     clients: list[ClientLog] = dataclasses.field(default_factory=list)
     offsets: dict[str, dict[tuple[str, int], int]] = dataclasses.field(default_factory=lambda: defaultdict(dict))
@@ -52,51 +104,25 @@ def summary_of(report: dict, client: ClientLog) -> dict | None:
     return next((one for one in report["clients"] if client.name in one.get("clients", [one["client"]])), None)
 
 
-def number(text: str) -> int:
-    return 1 if text == "once" else int(text.split()[0].replace(",", ""))
-
-
-def false_sentences_about(client: ClientLog, text: str) -> Iterator[str]:
-    commits = re.search(r"It committed (?:at least )?(once|[\d,]+ time)", text)
-    if (number(commits[1]) if commits else 0) != client.commits["succeeded"]:
-        yield f"commits: {client.commits['succeeded']} succeeded"
-    for verb, counts in (("fetched", client.fetched), ("sent", client.sent)):
-        said = sum(number(one) for one in re.findall(rf"It {verb} ([\d,]+) record", text))
-        is_vague = re.search(rf"It {verb} (at least|between|up to|an unknown|[\d,]+ offset)|more topic", text)
-        if said > counts.total() or (said < counts.total() and not is_vague):
-            yield f"{verb}: {counts.total()} records"
-    if any(topic.is_deleted for topic in client.sent + client.fetched) and not re.search("deleted|more topic", text):
-        yield "deletion: it is not named"
-    if client.subscription and f"It subscribed to `{client.subscription[0]}`" not in text:
-        yield f"subscription: {client.subscription}"
-    if client.is_waiting and ("did not fetch" in text or "It waits at the end, offset 0" not in text):
-        yield "waiting: its Fetch is at the broker"
-    if re.search(r" -\d| 0 ms|\b1 time", text):
-        yield "wording: an odd number"
-
-
-def false_sentences(report: dict, truth: Truth) -> Iterator[str]:
-    """Reads only the titles and texts."""
+def omissions(report: dict, truth: Truth) -> Iterator[str]:
+    """What the texts must say. sentences.py checks that what they say is true."""
     for client in truth.clients:
-        if (summary := summary_of(report, client)) is None:
-            yield f"omission: {client.name} has no summary"
-        elif summary["client"] == client.name:
-            for one in false_sentences_about(client, summary["text"]):
-                yield f"{one}, but {summary['title']}: {summary['text']}"
-    texts = {one["group"]: one["text"] for one in report["groups"]}
-    for group in {client.group for client in truth.clients} - {""} - set(texts):
-        yield f"group: {group} has no summary"
-    for group, text in texts.items():
-        for topic, at_least, lag in re.findall(r"Its lag in `(\w+)` is (at least )?([\d,]+)", text):
-            lags = truth.lags(group, topic)
-            known = sum(filter(None, lags))
-            if number(lag) > known or (not at_least and (number(lag) != known or None in lags)):
-                yield f"lag: {group} has {lags} in {topic}, but: {text}"
-        for topic, markers in re.findall(r"Its lag in `(\w+)` [^.]* (\d+) transaction marker", text):
-            logs = enumerate(truth.topics[topic].logs)
-            held = sum(log[truth.offsets[group].get((topic, at), len(log)) :].count(MARKER) for at, log in logs)
-            if int(markers) > held:
-                yield f"markers: {group} has {held} in {topic}, but: {text}"
+        text = (summary_of(report, client) or {"text": ""})["text"]
+        is_cut = "more topic" in text
+        wanted = {
+            "It committed": client.commits["succeeded"],
+            "It fetched": client.fetched,
+            "It sent": client.sent,
+            "deleted": any(topic.is_deleted for topic in client.sent + client.fetched) and not is_cut,
+            "subscri": client.subscription,
+            "It reached the end of `quiet`": client.is_waiting and client.is_exact,
+            "got no response before": client.given_up and client.is_exact,
+            "timestamp": client.time_lookup,
+        }
+        for words in (words for words, is_wanted in wanted.items() if is_wanted and words not in text):
+            yield f"the summary of {client.name} lacks '{words}': {text}"
+    for group in {client.group for client in truth.clients} - {""} - {one["group"] for one in report["groups"]}:
+        yield f"the group {group} has no summary"
 
 
 def false_client_numbers(client: ClientLog, summary: dict, truth: Truth) -> Iterator[str]:

@@ -76,6 +76,22 @@ Library library_of(const Connection& connection) {
                         : Library::Unknown;
 }
 
+// It shows a program from its start to its end: it looked up its topic, and then finished its work.
+bool is_self_contained(const Connection& connection) {
+  using kafka::ApiKey;
+  bool has_looked_up = false;
+  bool has_worked = false;
+  for (const Exchange* exchange : connection.exchanges) {
+    const auto api = static_cast<ApiKey>(exchange->header.api_key);
+    if (api == ApiKey::Produce && !exchange->response) {
+      return false;
+    }
+    has_worked |= has_looked_up && (api == ApiKey::Produce || api == ApiKey::Fetch);
+    has_looked_up |= api == ApiKey::Metadata;
+  }
+  return has_worked;
+}
+
 // Where the connections with one client id come from.
 class Origins {
  public:
@@ -83,7 +99,7 @@ class Origins {
     const Exchange& first = *connection.exchanges.front();
     const int node = kafka::evidence::node_of(first.connection);
     if (is_local(connection)) {
-      ++by_process_[first.process.id];
+      by_process_[first.process.id].push_back(&connection);
       local_nodes_.insert(node);
     } else {
       remote_hosts_[node].insert(connection.host);
@@ -97,10 +113,23 @@ class Origins {
     if (!is_local(connection)) {
       return has_several_hosts() ? connection.host : "";
     }
-    // A relay may start a process for each connection.
     const kafka::evidence::PeerProcess& process = connection.exchanges.front()->process;
-    return by_process_.at(process.id) > 1 ? fmt::format("process {}", process.id)
-                                          : fmt::format("group {}", process.group);
+    if (process.id == 0) {
+      return "";
+    }
+    return by_process_.at(process.id).size() == 1 && relay_groups_.contains(process.group)
+               ? fmt::format("group {}", process.group)
+               : fmt::format("process {}", process.id);
+  }
+
+  // Call this after add(). A relay may start a process for each connection, and a script for each
+  // run of kcat. Only the relay's processes have connections that depend on others.
+  void find_relays() {
+    for (const auto& own : std::views::values(by_process_)) {
+      if (own.size() == 1 && !is_self_contained(*own[0])) {
+        relay_groups_.insert(own[0]->exchanges.front()->process.group);
+      }
+    }
   }
 
  private:
@@ -120,7 +149,8 @@ class Origins {
     return std::ranges::any_of(remote_hosts_, [](auto& node) { return node.second.size() > 1; });
   }
 
-  std::map<int, int> by_process_;  // connections
+  std::map<int, std::vector<const Connection*>> by_process_;
+  std::set<int> relay_groups_;
   std::set<int> local_nodes_;
   std::map<int, std::set<std::string>> remote_hosts_;  // by node
 };
@@ -210,9 +240,10 @@ void identify_clients(const Model& model, Connections& all) {
         identified.push_back(connection);
       }
     }
+    origins.find_relays();
     for (Connection* connection : connections) {
-      connection->client =
-          fmt::format("{}/{}", origins.of(identified_like(*connection, identified)), id);
+      connection->origin = origins.of(identified_like(*connection, identified));
+      connection->client = fmt::format("{}/{}", connection->origin, id);
       Library& known = libraries[connection->client];
       const Library named = library_of(*connection);
       known = named != Library::Unknown ? named : known;

@@ -29,6 +29,7 @@ enum class Library : uint8_t {
 struct Connection {
   std::string listener;
   std::string host;
+  std::string origin;  // its process, process group or host, as far as they tell clients apart
   std::string client;  // the same for all connections of a client; several clients may share it
   Library library = Library::Unknown;
   int64_t opened_us = 0;

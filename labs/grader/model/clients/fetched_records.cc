@@ -7,10 +7,9 @@
 namespace kraftlab {
 namespace {
 
-// The next Fetch shows where a long response ended.
+// The next Fetch shows how far a long response reached at least: a consumer may discard its rest.
 void settle_long_response(const Fetch& next, const Position& at, Fetched& got) {
   if (at.offset <= next.offset && next.offset <= at.unrecorded_to) {
-    got.records.high -= at.unrecorded_to - next.offset;
     got.records.low += got.has_gaps ? 0 : next.offset - at.offset;
   }
 }
@@ -66,7 +65,7 @@ void Fetched::add(const Fetch& fetch, const kafka::FetchResponse::PartitionData&
   if (fetch.is_delivery()) {
     first_delivery = first_delivery != nullptr ? first_delivery : &fetch;
     delivery = &fetch;
-    partitions.insert(fetch.partition);
+
     count_batches(fetch, response, at, *this);
   }
 }

@@ -35,8 +35,7 @@ struct Fetched {
   Bounds records;
   int64_t aborted = 0;  // which a `read_committed` consumer also gets, and skips
   int64_t markers = 0;
-  bool has_gaps = false;         // not every offset is a record
-  std::set<int32_t> partitions;  // that returned batches
+  bool has_gaps = false;  // not every offset is a record
   std::map<int32_t, Position> positions;
 
   // `response` matters only for a delivery. From `whole_from_us` on, the recording has every request.

@@ -57,8 +57,9 @@ std::optional<std::vector<std::string>> subscribed_topics(kafka::Bytes metadata)
 void subscribe(Member& member, const std::optional<std::vector<std::string>>& named) {
   const std::vector<std::string> topics = named.value_or(member.topics);
   member.has_subscription = member.has_subscription || named;
-  if (std::ranges::any_of(member.topics,
-                          [&](auto& one) { return std::ranges::count(topics, one) == 0; })) {
+  if (!topics.empty() && std::ranges::any_of(member.topics, [&](auto& one) {
+        return std::ranges::count(topics, one) == 0;
+      })) {
     member.replaced_topics = member.topics;
   }
   member.topics = topics;
@@ -115,8 +116,10 @@ void read_member_request(const Model& model, Groups& groups, const Exchange& exc
     if (response && response->error_code == 0) {
       Member& member = member_of(groups, fact, request->group_id,
                                  response->member_id.value_or(request->member_id));
-      subscribe(member, request->subscribed_topic_names);
-      member.pattern = request->subscribed_topic_regex.value_or(member.pattern);
+      if (request->member_epoch >= 0) {  // Java clears its subscription when it leaves
+        subscribe(member, request->subscribed_topic_names);
+        member.pattern = request->subscribed_topic_regex.value_or(member.pattern);
+      }
       if (response->assignment) {
         assign(member, fact, response->assignment->topic_partitions,
                [&](auto& one) { return model.topic_named("", one.topic_id); });
@@ -155,7 +158,7 @@ std::map<std::string, Members> members_of(const Model& model) {
     const auto response = response_in<kafka::JoinGroupResponse>(model.exchanges[join.frame - 1]);
     member.assignor = response ? response->protocol_name.value_or("") : "";
     member.is_static = request && request->group_instance_id;
-    ++member.joins;
+    member.joins += join.error == 0 ? 1 : 0;
     member.is_consumer = !request || request->protocol_type == "consumer";
     if (request && member.is_consumer && !request->protocols.empty()) {
       subscribe(member, subscribed_topics(request->protocols[0].metadata));

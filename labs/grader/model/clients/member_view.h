@@ -26,7 +26,7 @@ struct Member {
   std::string assignor;     // of a classic group
   bool is_consumer = true;  // Kafka Connect, for example, divides other work
   bool is_static = false;
-  int joins = 0;
+  int joins = 0;                // that succeeded
   Fact last_known;              // its latest request that the coordinator took for a member's
   std::optional<Fact> evicted;  // the first request after the coordinator had removed it
   int64_t removed_us = 0;       // when the recording first shows that removal

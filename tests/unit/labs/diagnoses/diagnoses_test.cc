@@ -223,6 +223,18 @@ TEST(Diagnoses, ACommandIsOfferedOnlyIfItsNamesArriveUnchanged) {
   }
 }
 
+template <class Number>
+concept FitsInSentence = requires(Number number) { sentence("{}", number); };
+
+TEST(Diagnoses, ANumberSaysWhetherItIsExact) {
+  static_assert(FitsInSentence<Bounds> && !FitsInSentence<int> && !FitsInSentence<size_t>);
+  EXPECT_EQ(sentence("{}, {}, {}", exactly(0), counted(5, false), counted(0, false)),
+            "0, at least 5, unknown");
+  EXPECT_EQ(amount(exactly(1000), "batch"), "1,000 batches");
+  EXPECT_EQ(amount(Bounds{.low = 1, .high = 9}, "time"), "at least once");
+  EXPECT_EQ(amount(counted(0, false), "record"), "an unknown number of records");
+}
+
 TEST(Diagnoses, ANameStaysVisible) {
   EXPECT_EQ(in_backticks("я\x1b\xe2\x80\x8f\xff` "), "`я\\x1b\\u200f\\xff' `");
 }
