@@ -67,7 +67,8 @@ class App {
   }
 
   head() {
-    const here = pageAt(location.pathname).tab ?? `/${location.pathname.split('/')[1]}`;
+    const progress = pathProgress();
+    const here = progress ? '/course' : pageAt(location.pathname).tab ?? `/${location.pathname.split('/')[1]}`;
     const shown = tabs().filter(({ needsLabs }) => !needsLabs || this.console.labs !== false);
     const links = (wanted, look) => shown.filter(({ group }) => group === wanted).map(({ address, name }) =>
       h('a', { href: address, class: look, 'aria-current': address === here ? 'page' : undefined }, name));
@@ -75,10 +76,10 @@ class App {
     const { languages } = this.console;
     return h('header', null,
       h('a', { class: 'name', href: '/start' }, 'kraftlab'),
-      pathProgress(),
+      progress,
       h('div', { class: 'about' }, this.place?.about?.()),
       this.console.read_only && h('span', { class: 'tag' }, t('read-only')),
-      !this.place?.guide && this.diagnoses.counter(),  // an experiment's clients are the console's own
+      this.diagnoses.counter(here),
       h('nav', { key: 'pages', 'aria-label': t('Pages') }, links('learning', 'first'), h('span', { class: 'between-tabs' }), links('looking'),
         menu('more-pages', { sign: `${chosen?.name ?? t('More')} ▾`, class: chosen ? 'chosen' : '' }, links('more'))),
       languages && this.place && !this.place.languageChoice &&

@@ -61,11 +61,14 @@ export class Diagnoses {
     return this.report.clients.reduce((sum, one) => sum + one.count, 0);
   }
 
-  counter() {
+  // The course's pages have no counter, because it would count the experiments' own clients and planned faults.
+  /** @param {string} tab the address of the marked tab */
+  counter(tab) {
     if (this.app.console.drill) {
       const isThere = location.pathname.split('/')[1] === 'drill';
       return !isThere && h('a', { key: 'drill', class: 'counter', href: '/drill' }, `← ${t('Back to the drill')}`);
     }
+    if (tab === '/course') return false;
     const all = this.report.diagnoses;
     const problems = all.filter(({ level }) => level === 'problem').length;
     const clients = this.clientCount();

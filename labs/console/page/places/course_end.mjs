@@ -21,12 +21,13 @@ const skills = () => ({
   'drill-porto': t('Find the cause of a complaint on a running cluster, and repair it without losing an order.'),
 });
 
-/** @type {() => Record<string, string>} the learner's goal, by the id of the lab that begins it */
-const directions = () => ({
-  11: t('Write reliable services'),
-  '06': t('Understand the log'),
-  14: t('Run a cluster'),
-});
+// The learner's goals, by the id of the lab that begins each. The blue button leads to the first that is open.
+const directions = () =>
+  new Map([
+    ['11', t('Write reliable services')],
+    ['06', t('Understand the log')],
+    ['14', t('Run a cluster')],
+  ]);
 
 /** @type {(address: string, goal: string, title: string, facts: string) => unknown} */
 const card = (address, goal, title, facts) =>
@@ -56,7 +57,7 @@ export default class CourseEnd {
 
   // The labs of the directions that are still open, or else the first open lab.
   suggestions() {
-    const suggested = this.open.filter(({ id }) => id in directions());
+    const suggested = [...directions().keys()].flatMap((wanted) => this.open.filter(({ id }) => id === wanted));
     return suggested.length > 0 ? suggested : this.open.slice(0, 1);
   }
 
@@ -66,7 +67,7 @@ export default class CourseEnd {
     const hasLabs = this.app.console.labs !== false;
     const left = steps.find(({ done }) => !done);
     const suggestions = this.suggestions();
-    const lab = suggestions.find(({ id }) => id === '11') ?? suggestions[0];
+    const [lab] = suggestions;
     const [address, words] = left
       ? [left.address, t('Continue: {} →', left.title)]
       : lab
@@ -94,7 +95,7 @@ export default class CourseEnd {
             'ul',
             { class: 'ways-on' },
             suggestions.map(({ id, title, chapter, minutes }) =>
-              card(`/lab/${id}`, directions()[id] ?? chapter, title, `${t('Lab {}', id)} · ${duration(minutes)}`),
+              card(`/lab/${id}`, directions().get(id) ?? chapter, title, `${t('Lab {}', id)} · ${duration(minutes)}`),
             ),
             card('/drills', t('Stay on call'), t('Other complaints, with other causes'), t('All drills')),
           )
