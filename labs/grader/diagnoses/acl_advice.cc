@@ -41,7 +41,7 @@ bool is_of_reader(kafka::ApiKey api) {
   return api == Fetch || api == JoinGroup || api == ConsumerGroupHeartbeat;
 }
 
-// Read also allows Describe.
+// An ACL for Read also allows Describe, so a reader needs no other ACL.
 void add_reader_rights(ToolCommand& command, const std::string& topic, const std::string& group) {
   if (topic.empty()) {
     add_operation(command, kafka::AclOperation::Read).option("group", group);
@@ -85,7 +85,7 @@ AclAdvice::Task& AclAdvice::task_of(uint64_t connection) {
 }
 
 void AclAdvice::take(const Model& model, std::span<const std::string> clients) {
-  constexpr size_t memory_max = 10'000;  // in a live recording
+  constexpr size_t memory_max = 10'000;  // A live recording may have any number of clients.
   if (std::max(clients_.size(), tasks_.size()) > memory_max) {
     *this = AclAdvice(unknown_names_);
   }
@@ -113,7 +113,8 @@ void AclAdvice::take(const Model& model, std::span<const std::string> clients) {
     if (denial->resource_type == kafka::ResourceType::Group) {
       task.group = denial->resource_name;
       task.has_coordinator = true;
-      task.reads = task.reads || !task.topic.empty();  // else it may be an administrator's tool
+      // A client that names a group and no topic may be an administrator's tool.
+      task.reads = task.reads || !task.topic.empty();
     } else if (denial->resource_type == kafka::ResourceType::TransactionalId) {
       task.transactional_id = denial->resource_name;
       task.writes = true;

@@ -1,5 +1,6 @@
-// AclAdvice: the kafka-acls.sh command for a denial. A client is denied one right after the other, so
-// the command allows its whole task, as far as its requests show it: --producer, or --consumer.
+// AclAdvice builds the kafka-acls.sh command for a denial. A client that gets one missing
+// permission would be denied the next one, so the command allows its whole task, as far as its
+// requests show it: --producer, or --consumer.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +18,13 @@ class AclAdvice {
   struct Task {
     bool writes = false;
     bool reads = false;
-    bool has_coordinator = false;  // it has asked for one
-    bool may_create = false;       // its Metadata requests allow that, as a producer's do
-    std::string topic;             // the latest that it named
-    std::string group;             // the group to which it was denied access
+    bool has_coordinator = false;  // The client has asked for a coordinator.
+    // The client's Metadata requests allow the creation of topics, as a producer's do.
+    bool may_create = false;
+    // The latest topic that the client named.
+    std::string topic;
+    // The group to which the client was denied access.
+    std::string group;
     std::string transactional_id;
   };
 
@@ -33,7 +37,8 @@ class AclAdvice {
   // Call this before command_for(). `clients` identifies the sender of each of the model's exchanges.
   void take(const Model& model, std::span<const std::string> clients);
 
-  // Removes the ACL that denied it, or adds what is missing. Empty if no ACL can name just this.
+  // Returns a command that removes the denying ACL, or adds the missing one. The command is empty
+  // if an ACL for these names would apply to other resources or users, too.
   ToolCommand command_for(const kafka::evidence::Denial& denial, uint64_t connection);
 
  private:

@@ -22,14 +22,16 @@ std::string_view outcome_of(const Traffic& traffic, const Fact& fact, int16_t er
                                                : kafka::name(static_cast<kafka::ErrorCode>(error));
 }
 
-// Of a write or a commit that the broker accepted. A sample may lack the transaction's own end.
+// Returns the outcome of the transaction of a write or a commit that the broker accepted. A sample
+// may lack the transaction's own end, so an older step counts as unfinished.
 std::string_view transaction_outcome(const Traffic& traffic, const auto& step) {
   const bool is_known = traffic.end_of(step) != Transaction::End::Open &&
                         step.arrived_us >= traffic.recording.from_us;
   return !is_known ? "unfinished" : traffic.is_aborted(step) ? "aborted" : "succeeded";
 }
 
-// Of its connection. A killed broker loses the end of its recording.
+// Returns whether the recording has every request of the fact's connection. A killed broker loses
+// the end of its recording.
 bool has_all_requests(const Traffic& traffic, const Fact& fact) {
   const Connection& own = traffic.connection(fact);
   const bool is_alive = traffic.cluster.nodes.empty() || traffic.cluster.nodes.contains(fact.node);
@@ -43,7 +45,8 @@ void note_request(const Traffic& traffic, const Fact& fact, ClientRun& run) {
   const std::string_view name = kafka::name(api);
   const bool is_first = !run.requests.contains(name);
   run.last = &fact;
-  run.is_complete &= !exchange.cut || exchange.response;  // nothing shows its other batches
+  // If a Produce request is cut and has no response, nothing shows its other batches.
+  run.is_complete &= !exchange.cut || exchange.response;
   ++run.requests[name][outcome_of(traffic, fact, traffic.errors[fact.frame - 1])];
   if (fact.answered_us == 0 && api != ApiKey::Produce && api != ApiKey::Fetch &&
       api != ApiKey::ShareFetch && api != ApiKey::JoinGroup && api != ApiKey::OffsetCommit) {
@@ -78,7 +81,8 @@ void note_request(const Traffic& traffic, const Fact& fact, ClientRun& run) {
   }
 }
 
-// Its name says so and it touches no application's records, or it has done nothing that applications do.
+// A client is a tool if its name says so and it touches no application's records, or if it has done
+// nothing that applications do.
 bool is_tool(const Activity& one, bool is_idle) {
   const ClientRun& run = one.run;
   const auto is_internal = [](const auto& use) { return use.first.first.starts_with('_'); };
@@ -100,7 +104,9 @@ class ActivityReader {
     read_runs();
     for (const auto& [group, members] : traffic.groups) {
       for (const Member& member : std::views::values(members)) {
-        if (member.join.frame != 0 || !member.left) {  // anybody can make a member leave
+        // Any client can send LeaveGroup for a member, so a leave alone shows no member of its
+        // sender.
+        if (member.join.frame != 0 || !member.left) {
           const Fact& own = member.has_left() ? member.join : member.heard;
           activity(own, Role::Consumer, group).members.push_back(&member);
           std::ranges::for_each(member.topics, [&](auto& topic) { use_topic(own, topic, 0); });
@@ -132,7 +138,8 @@ class ActivityReader {
       for (auto& [key, one] : run.activities) {
         const bool is_idle = one.closed_us == 0;
         one.run = static_cast<const ClientRun&>(run);
-        if (working > 1 && !is_idle) {  // they need not have begun and ended together
+        // The activities of one run need not have begun and ended together.
+        if (working > 1 && !is_idle) {
           std::tie(one.run.opened_us, one.run.closed_us) = std::pair(one.opened_us, one.closed_us);
         }
         std::tie(one.role, one.group) = key;
@@ -184,7 +191,7 @@ class ActivityReader {
     return traffic_.topic_at(topic, time_us);
   }
 
-  // Of a consumer that has not asked for its committed offset, as after a seek.
+  // Guesses the group of a consumer that has not asked for its committed offset, as after a seek.
   std::string likely_group(const Fetch& fetch) const {
     const Run& run = *run_of_.at(fetch.connection);
     for (const Activity& one : std::views::values(run.activities)) {
@@ -200,7 +207,7 @@ class ActivityReader {
     return run.has_sent(ApiKey::SyncGroup) && traffic_.recording.is_whole ? "" : run.group;
   }
 
-  // A Fetch names no group, but all those of one connection are from the same consumer.
+  // A Fetch names no group, but all fetches of one connection are from the same consumer.
   void read_fetched() {
     std::map<uint64_t, std::string> groups;
     const bool is_whole = traffic_.deleted_us.empty();
@@ -265,7 +272,7 @@ class ActivityReader {
   const Traffic& traffic_;
   std::deque<Run> runs_;
   std::map<uint64_t, Run*> run_of_;  // by connection
-  std::set<uint64_t> without_acks_;  // frames
+  std::set<uint64_t> without_acks_;  // The frames of the Produce requests with acks=0.
 };
 
 }  // namespace

@@ -6,7 +6,8 @@
 
 namespace kraftlab::diagnoses {
 
-// Counts by a word of notes/manual/diagnoses.md, such as "pending", or by the name of an error.
+// The number of requests, batches or records for each outcome. An outcome is a word of
+// notes/manual/diagnoses.md, such as "pending", or the name of an error.
 using Outcomes = std::map<std::string_view, int64_t>;
 
 // The connections of a client, from its start to its exit.
@@ -14,17 +15,22 @@ struct ClientRun {
   std::string id;
   Library library = Library::Unknown;
   int64_t opened_us = 0;
-  int64_t closed_us = 0;                          // INT64_MAX: it is connected
+  int64_t closed_us = 0;                          // INT64_MAX while the client is connected.
   std::map<std::string_view, Outcomes> requests;  // by API
   const Fact* last = nullptr;
-  const Fact* unanswered = nullptr;    // the last such request that no other fact reports
-  const Exchange* lookup = nullptr;    // its last Metadata request
-  std::map<int, const Fact*> fetches;  // its last Fetch, by node
-  std::vector<const Fact*> given_up;   // Fetch requests without a response, before a reconnect
-  std::optional<std::pair<std::string, int64_t>> time_lookup;  // the last topic and timestamp
-  std::set<std::string> topics;  // that it looked up by name, and did not use
-  std::string group;             // the latest that it named
-  bool is_complete = true;       // no request of it can be missing
+  // The last request without a response, except for the APIs that have sentences of their own.
+  const Fact* unanswered = nullptr;
+  const Exchange* lookup = nullptr;    // The client's last Metadata request.
+  std::map<int, const Fact*> fetches;  // The client's last Fetch, by node.
+  // The Fetch requests that had no response when the client closed their connection and
+  // reconnected.
+  std::vector<const Fact*> given_up;
+  // The topic and the timestamp of the client's last lookup by time.
+  std::optional<std::pair<std::string, int64_t>> time_lookup;
+  // The topics that the client looked up by name, and did not use.
+  std::set<std::string> topics;
+  std::string group;        // The latest group that the client named.
+  bool is_complete = true;  // The recording has every request of the client.
   bool has_heartbeats = false;
   bool lists_topics = false;
   bool administers = false;
@@ -37,27 +43,29 @@ struct Sent {
   Writes writes;
   Bounds records;
   Outcomes batches;
-  Outcomes in_transactions;  // records that were acknowledged
+  Outcomes in_transactions;  // The acknowledged records, by the outcome of their transaction.
 };
 
 enum class Role : uint8_t { Unknown, Consumer, Producer };
 
-// One client ID may be in use for a producer and for consumers of several groups.
+// What a client did in one role and group. One client ID may be in use for a producer and for
+// consumers of several groups.
 struct Activity {
   ClientRun run;
   Role role = Role::Unknown;
   std::string group;
-  bool is_tool = false;           // or a health check
-  int64_t opened_us = INT64_MAX;  // of the connections that it used
+  bool is_tool = false;  // A health check also counts as a tool.
+  // When the first connection of this activity opened, and when the last one closed.
+  int64_t opened_us = INT64_MAX;
   int64_t closed_us = 0;
-  std::vector<const Member*> members;  // the oldest first
+  std::vector<const Member*> members;  // The oldest member is first.
   std::map<TopicKey, Fetched> fetched;
   std::map<TopicKey, Sent> sent;
-  Outcomes commits;                     // requests
-  std::vector<const Commit*> accepted;  // partitions of those that succeeded
+  Outcomes commits;                     // Counts requests, not partitions.
+  std::vector<const Commit*> accepted;  // One entry for each partition of a successful commit.
 };
 
-// Each request belongs to one. Connected clients come first, and then the newest.
+// Each request belongs to one activity. Connected clients come first, and then the newest.
 std::vector<Activity> activities_in(const Traffic& traffic);
 
 // Returns the topic and the timestamp if the request asks for the offset at a time.
@@ -66,7 +74,8 @@ std::optional<std::pair<std::string, int64_t>> time_looked_up(const Exchange& ex
 // The default client IDs of Java and Python show a client's role.
 Role role_in_name(const std::string& client_id);
 
-// Says that the request got no response, and whether its broker knew the controllers' leader.
+// Returns a text that says that the request got no response, and whether its broker knew the leader
+// of the controller quorum.
 std::string missing_response(const Traffic& traffic, const Fact& request);
 
 }  // namespace kraftlab::diagnoses

@@ -12,8 +12,8 @@ struct StableGroup {
   std::vector<const Member*> members;
   std::set<std::string> topics;
   std::set<Place> owned;
-  int64_t partitions = 0;      // of its topics
-  int64_t age_us = INT64_MAX;  // of its latest assignment
+  int64_t partitions = 0;      // The number of partitions of all `topics`.
+  int64_t age_us = INT64_MAX;  // How long ago the group's assignment last changed.
 };
 
 // Returns nothing while the group rebalances, or if one of its members is not known or not connected.
@@ -29,8 +29,8 @@ std::optional<StableGroup> stable_group(const Traffic& traffic, const Members& m
     }
     if (member.is_classic() && member.join.generation == rebalance.generation) {
       size = std::max(size, member.join.members);
-    } else if (!member.is_classic() &&
-               (member.has_left() || !is_open)) {  // its partitions may still be moving
+    } else if (!member.is_classic() && (member.has_left() || !is_open)) {
+      // The partitions of a member that has left or disconnected may still be moving.
       group.age_us = std::min(
           group.age_us,
           traffic.age_us(member.heard) -
@@ -158,7 +158,8 @@ std::optional<Diagnosis> unassigned_partition(const Traffic& traffic, const Stab
                            : "It is in no member's latest assignment.");
 }
 
-// Empty if the ID may be made from a host's name or a random number, which say nothing of the job.
+// Returns the first letters of a client ID, which stand for the client's job. The result is empty
+// if the ID may be made from a host's name or a random number, which say nothing of the job.
 std::string job_named(const std::string& client_id) {
   const std::string stem = client_id.substr(0, client_id.find_last_not_of("-0123456789") + 1);
   return stem.size() > 3 && stem.find_first_of("0123456789") == std::string::npos

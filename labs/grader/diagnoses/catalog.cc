@@ -35,7 +35,8 @@ void remove_symptoms(Diagnoses& found) {
       {"log-truncated", {"possible-loss"}},
       {"hot-key", {"unused-partitions"}}};
   for (const auto& explanation : explanations) {
-    std::multimap<std::string, std::pair<std::string, bool>> causes;  // group: topic and level
+    // The topic and the level of each cause, by group.
+    std::multimap<std::string, std::pair<std::string, bool>> causes;
     for (const Diagnosis& one : found) {
       if (one.code == explanation.first && !one.is_past) {
         causes.insert({one.group, {one.topic, one.is_problem}});
@@ -56,7 +57,8 @@ void remove_symptoms(Diagnoses& found) {
 bool has_expired(const Traffic& traffic, const Diagnosis& one) {
   constexpr int64_t current_us = 600 * second_us;
   const Fact& last = one.proof.back();
-  // A sample keeps the connections of a killed node for longer than those that show a later fix.
+  // A sample keeps the connections of a killed node for longer than the connections that show a
+  // later fix, so such evidence may be out of date.
   const bool is_stale = !traffic.has_all_since(last) && !traffic.is_open(last) &&
                         !traffic.connection(last).has_recorded_end;
   return is_stale || last.arrived_us < all_at(traffic.deleted_groups_us, one.group) ||

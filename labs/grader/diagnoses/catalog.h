@@ -33,15 +33,19 @@ struct Diagnosis {
 
   std::string_view code;
   bool is_problem;
-  std::string_view note;    // in notes/
-  std::vector<Fact> proof;  // never empty; the last one is of the client that it is about
+  std::string_view note;  // A file name in notes/.
+  // The requests that prove the diagnosis. There is at least one, and the last one is from the
+  // client that the diagnosis is about.
+  std::vector<Fact> proof;
   std::string topic;
   std::string group;
-  std::string title;  // one sentence. Names are in backticks, here and in `text`
+  // The title is one sentence. Names are in backticks, here and in `text`.
+  std::string title;
   std::string text;
-  Remedy remedy = Remedy::None;  // diagnose() appends it to the text, for that client's library
-  ToolCommand command;           // that would fix it, or show more
-  bool is_past = false;          // it only explains an earlier request
+  // diagnose() appends the remedy to `text`, in the terms of the client's library.
+  Remedy remedy = Remedy::None;
+  ToolCommand command;   // A command that fixes the problem, or shows more.
+  bool is_past = false;  // The diagnosis only explains an earlier request.
 
   template <class... Args>
   Diagnosis& titled(fmt::format_string<Args...> words, Args&&... args) {
@@ -64,7 +68,7 @@ using Diagnoses = std::vector<Diagnosis>;
 // Problems come first, and then the newest.
 Diagnoses diagnose(const Traffic& traffic);
 
-// Each of these is in the file of its name.
+// Each diagnose_NAME() is defined in NAME.cc.
 void diagnose_assignments(const Traffic& traffic, Diagnoses& found);
 void diagnose_connections(const Traffic& traffic, Diagnoses& found);
 void diagnose_deliveries(const Traffic& traffic, Diagnoses& found);

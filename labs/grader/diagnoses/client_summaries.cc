@@ -16,7 +16,7 @@ namespace {
 using kafka::ApiKey;
 using nlohmann::json;
 
-// In the order of Role and of Library.
+// These names are in the order of the enums Role and Library.
 constexpr std::array role_names = {"client", "consumer", "producer"};
 constexpr std::array<std::string_view, 11> library_names = {
     "",         "",        "librdkafka", "librdkafka", "Java",    "kafka-python",
@@ -178,7 +178,7 @@ struct ClientWriter {
     add_outcomes(one.commits, "commit", one.run.is_complete);
   }
 
-  // What a consumer has not done, or did besides reading.
+  // Adds what a consumer has not done, and what it did besides reading.
   void add_consumer_requests(bool is_idle) {
     const ClientRun& run = one.run;
     if (const auto& asked = run.time_lookup) {
@@ -204,7 +204,7 @@ struct ClientWriter {
     }
   }
 
-  // Of a client that has not reached its work.
+  // Lists the requests of a client that has not joined, fetched, sent or committed.
   void add_requests() {
     const ClientRun& run = one.run;
     std::vector<std::string> requests;
@@ -235,7 +235,8 @@ struct ClientWriter {
     }
   }
 
-  // A killed broker records no disconnections.
+  // A killed broker records no disconnections, so the title may only say when the client was last
+  // seen.
   void add_title() {
     const ClientRun& run = one.run;
     const std::string_view library = library_names.at(std::to_underlying(run.library));

@@ -32,7 +32,8 @@ bool was_served(const Connection& connection) {
   });
 }
 
-// Of a connection that was never served. `last` is its last request, with the error of its login.
+// Explains why a connection was never served. `last` is its last request, with the error of its
+// authentication.
 std::optional<Diagnosis> failed_login(const Traffic& traffic, const Fact& last, bool needs_sasl) {
   const Connection& connection = traffic.connection(last);
   const std::string who = last.frame != 0 ? "Client " + in_backticks(last.client_id)
@@ -81,7 +82,7 @@ std::optional<Diagnosis> failed_login(const Traffic& traffic, const Fact& last, 
 struct FailedLogins {
   std::optional<Diagnosis> latest;
   int64_t last_us = 0;
-  int64_t pause_us = 0;  // the longest between two attempts
+  int64_t pause_us = 0;  // The longest pause between two attempts.
 };
 
 // A client that fails before its first request has no id, so a later connection from its host may be
@@ -151,7 +152,8 @@ void failed_logins(const Traffic& traffic, Diagnoses& found) {
   }
 }
 
-// Where a Metadata response sends its client. Empty if it names a topic that does not exist.
+// Returns the address to which a Metadata response sends its client. The result is empty if the
+// response has an error for a topic.
 std::string advertised_in(const Exchange& exchange) {
   const auto response = response_in<kafka::MetadataResponse>(exchange);
   if (!response || response->brokers.empty() ||

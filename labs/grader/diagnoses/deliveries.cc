@@ -8,7 +8,8 @@
 namespace kraftlab::diagnoses {
 namespace {
 
-// By its producer, by a successor, or by its timeout.
+// Returns whether the write's transaction was ended by its producer, by a successor, or by its
+// timeout.
 bool has_transaction_ended(const Traffic& traffic, const Write& first) {
   if (traffic.end_of(first) != Transaction::End::Open) {
     return true;
@@ -36,7 +37,8 @@ std::optional<Diagnosis> open_transaction(const Reader& reader) {
       return write.partition == fetch->partition && write.offset == position;
     });
     const bool is_known = first != writes.end();
-    // The first write may have left the recording, but then the reader has seen it for long.
+    // The recording may no longer have the transaction's first write. The reader's oldest Fetch at
+    // this offset then shows the transaction's age.
     const Fetch& oldest = **std::ranges::find_if(readings.back().fetches, [&](const Fetch* one) {
       return one == fetch || (one->offset == position && one->high_watermark > position);
     });
@@ -192,7 +194,8 @@ std::optional<Diagnosis> shared_partition(const Reader& reader) {
   return std::nullopt;
 }
 
-// Why compaction has kept `older`. Empty unless the recording excludes the other causes.
+// Returns why compaction has kept `older`. The result is empty unless the recording excludes the
+// other causes.
 std::string why_not_compacted(const Traffic& traffic, const Write& older, const Write& newer) {
   const int64_t lag_ms = traffic.number_setting(older.topic, "min.compaction.lag.ms");
   if (lag_ms > 0 && newer.timestamp_ms > traffic.recording.to_us / 1000 - lag_ms) {

@@ -8,19 +8,20 @@
 namespace kraftlab::diagnoses {
 namespace {
 
-// At that time, the partition's log turned out to end at `end`.
+// At `time_us`, the partition's log turned out to end at `end`.
 struct LogCut {
   int64_t time_us = 0;
   int64_t end = 0;
   int node = 0;
-  bool is_takeover = false;  // the node became the leader; otherwise it truncated its log
+  bool is_takeover = false;  // If true, the node became the leader. If false, it truncated its log.
   int64_t removed = 0;
 };
 
 struct Logs {
   std::map<Place, std::vector<LogCut>> cuts;
   std::map<std::pair<int, Place>, std::map<int64_t, int64_t>> ends;  // by node and time
-  std::map<uint64_t, int64_t> last_role_us;  // when each start of a broker last heard of a leader
+  // When each incarnation of a broker last heard of a leader. The key is from broker_start_of().
+  std::map<uint64_t, int64_t> last_role_us;
 };
 
 uint64_t broker_start_of(uint64_t connection) {
@@ -33,7 +34,8 @@ Logs logs_of(const Traffic& traffic) {
   using namespace kafka::evidence;
   Logs logs;
   auto& [cuts, ends, last_role_us] = logs;
-  std::map<Place, std::pair<uint64_t, int32_t>> leaders;  // the broker's start, and the epoch
+  // The broker's incarnation and the leader epoch of each partition's latest leader.
+  std::map<Place, std::pair<uint64_t, int32_t>> leaders;
   for (const Event& event : traffic.model.events) {
     if (const auto* log = std::get_if<LogState>(&event.state)) {
       ends[{event.node, {log->partition.topic, log->partition.partition}}][event.time_us] =
@@ -90,7 +92,7 @@ int64_t log_end_before(const Logs& logs, const Write& write) {
 // A write whose producer has not heard that it succeeded.
 struct Attempt {
   const Write* write = nullptr;
-  int64_t end = 0;  // of the log, if the broker appended the batch
+  int64_t end = 0;  // Where the log ended if the broker appended the batch.
 };
 
 bool may_be_appended(const Write& write) {
@@ -156,7 +158,7 @@ std::optional<Diagnosis> unsafe_retry(const Traffic& traffic, const Writes& writ
   std::map<std::pair<int32_t, int64_t>, std::vector<Attempt>>
       attempts;                                          // by partition and identity
   std::map<std::pair<uint64_t, int32_t>, int64_t> ends;  // by connection and partition
-  std::map<int32_t, const Write*> stored;                // the latest in each partition
+  std::map<int32_t, const Write*> stored;                // The latest stored write, by partition.
   std::optional<Diagnosis> one;
   int64_t copies = 0;
   for (const Write* write : writes) {

@@ -15,7 +15,8 @@ namespace {
 using kafka::ApiKey;
 using kafka::ErrorCode;
 
-// Before that frame; empty if it is not known.
+// Returns the ISR of the write's partition just before `frame`, or an empty list if it is not
+// known.
 std::vector<int32_t> isr_of(const Traffic& traffic, const Write& write, uint64_t frame) {
   for (const Event& event : traffic.model.events | std::views::reverse) {
     const auto* role = std::get_if<kafka::evidence::LeaderState>(&event.state);
@@ -27,7 +28,8 @@ std::vector<int32_t> isr_of(const Traffic& traffic, const Write& write, uint64_t
   return {};
 }
 
-// The setting as it was at the write, if the recording has it, or else as it is now. 0: not known.
+// Returns the topic's setting as it was at the write, if the recording has it, or else as it is
+// now. Returns 0 if the setting is not known.
 int64_t limit_at(const Traffic& traffic, const Write& write, const std::string& name) {
   const std::string then = traffic.model.config_of(write.topic, write.frame)[name];
   return std::atoll((then.empty() ? traffic.setting(write.topic, name) : then).c_str());
@@ -39,7 +41,8 @@ void explain_size(const Traffic& traffic, const Write& write, Diagnosis& one) {
   const int64_t size = std::ssize(write.batch);
   one.saying("The batch had {} bytes, which is more than the topic's `{}`{}.", exactly(size), name,
              limit > 0 && limit < size ? sentence(" of {}", exactly(limit)) : "");
-  const auto is_part = [&](const Write& later) {  // the producer has split the batch
+  // A later write with the same timestamp shows that the producer has split the batch.
+  const auto is_part = [&](const Write& later) {
     return write.count > 1 && later.frame > write.frame && later.error == 0 &&
            later.timestamp_ms == write.timestamp_ms && later.partition == write.partition;
   };
@@ -202,7 +205,8 @@ void explain_fencing(const Traffic& traffic, const Failure& failure, Diagnosis& 
   }
 }
 
-// The success of the producer that fenced it is no recovery, so only a new start counts.
+// A commit by the producer that fenced the failed one is no recovery, so only a commit after a new
+// start counts.
 bool has_committed_after_restart(const Traffic& traffic, const Failure& failure) {
   const std::string& id = failure.status.transactional_id;
   const auto& inits = traffic.model.producer_inits;
@@ -225,7 +229,8 @@ void explain_missing_partition(const Traffic& traffic, const Failure& failure, D
   }
 }
 
-// Names an in-sync replica that lacks records for which that node, its leader, waits.
+// Returns a text that names an in-sync follower for which the leader, `node`, waits. The text is
+// empty if no follower is behind.
 std::string stalled_follower(const Traffic& traffic, const std::string& topic, int node) {
   for (const auto& [place, state] : traffic.partition_states) {
     const auto& log = all_at(state.logs, node).second;

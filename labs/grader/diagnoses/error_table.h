@@ -14,20 +14,24 @@
 namespace kraftlab::diagnoses {
 
 enum class Severity : uint8_t {
-  Expected,    // It is a normal response, however often it occurs.
-  Routine,     // Clients recover by themselves, so it matters only if it persists.
+  Expected,    // The error is a normal response, however often it occurs.
+  Routine,     // Clients recover by themselves, so the error matters only if it persists.
   Fatal,       // The request has failed.
   Contextual,  // The diagnosis named by `code` decides from the surrounding requests.
 };
 
 struct ErrorInfo {
   kafka::ErrorCode error;
-  std::optional<kafka::ApiKey> api;  // none: any other request
+  // Without an API, the row applies to every API that has no row of its own for this error.
+  std::optional<kafka::ApiKey> api;
   Severity severity;
   std::string_view code = {};
-  std::string_view note = {};     // only if the error itself is reported
-  std::string_view meaning = {};  // empty: the protocol's own description
-  const char* advice = nullptr;   // the id of a message that is short enough for a verdict
+  // A file name in notes/. Only Routine and Fatal errors have a note.
+  std::string_view note = {};
+  // If the meaning is empty, error_info() uses the protocol's description of the error.
+  std::string_view meaning = {};
+  // The id of a message that says what to change, and is short enough for a verdict.
+  const char* advice = nullptr;
 };
 
 std::span<const ErrorInfo> error_table();

@@ -29,7 +29,7 @@ class FailureLog {
     if (!failed_apis_.contains(api) && traffic_.errors[exchange.frame - 1] == 0) {
       return;
     }
-    Status whole;  // for failures without a subject
+    Status whole;  // The status of the whole response, for failures without a subject.
     for (const Status& status :
          statuses_in(header, *exchange.response, subject_of(header, exchange.request))) {
       note(fact, status);
@@ -111,13 +111,13 @@ class FailureLog {
     }
     if (!is_write && status.group.empty() && status.transactional_id.empty() &&
         !status.topic.empty()) {
-      return true;  // it does not matter who has made the change to the topic
+      return true;  // It does not matter which client has made the change to the topic.
     }
     // A producer that goes on with other records has still lost the rejected ones.
     if (success.connection == failed.connection) {
       return !is_write;
     }
-    // Otherwise, the program must have been started again.
+    // A success on another connection is a recovery only if the program was started again.
     return (is_same_sender || !status.group.empty()) && !traffic_.is_open(failed) &&
            traffic_.connection(success).opened_us > failed.arrived_us &&
            (!is_write || traffic_.connection(failed).closed_us - second_us < success.arrived_us);

@@ -11,7 +11,7 @@ namespace kraftlab::diagnoses {
 struct Failure {
   kafka::ApiKey api;
   ErrorInfo info;
-  Status status;  // of the last request
+  Status status;  // From the response to the last request.
   std::vector<Fact> requests;
   bool is_over = false;
 
@@ -22,7 +22,8 @@ struct Failure {
 // A response that a quota delayed counts as the error THROTTLING_QUOTA_EXCEEDED.
 std::vector<Failure> failures_in(const Traffic& traffic);
 
-// Finds its cause in the other requests (error_causes.cc). `one` begins with the table's general text.
+// Looks for the failure's cause in the other requests, and writes it into `one`, which arrives with
+// the general text of the error table. It is defined in error_causes.cc.
 void explain_failure(const Traffic& traffic, const Failure& failure, Diagnosis& one);
 
 }  // namespace kraftlab::diagnoses

@@ -1,4 +1,5 @@
-// Offsets come from the brokers. The recording stands in for those that did not respond.
+// The summary of a group. Its offsets come from the brokers. The recording stands in for the
+// brokers that did not respond.
 #include <algorithm>
 #include <ranges>
 
@@ -28,7 +29,8 @@ struct LatestOffsets {
   }
 };
 
-// -1: the group has no offset there.
+// Returns the group's committed offsets as the recording shows them. The offset is -1 in a
+// partition in which the group has none.
 std::map<Place, int64_t> recorded_commits(const Traffic& traffic, const std::string& group) {
   LatestOffsets offsets;
   for (const auto& [topic, readers] : traffic.readings) {
@@ -60,7 +62,8 @@ std::map<Place, int64_t> recorded_commits(const Traffic& traffic, const std::str
   return offsets.current(traffic);
 }
 
-// Returns 0 unless the transactions that ended in that range explain all offsets without a write.
+// Returns the number of transaction markers between `from` and `to`. The result is 0 unless the
+// transactions that ended in that range explain all offsets without a write.
 int64_t markers_in(const Traffic& traffic, const Place& place, int64_t from, int64_t to) {
   if (traffic.model.transactions.empty() || !traffic.has_all_batches(place.first)) {
     return 0;
@@ -101,7 +104,7 @@ struct GroupWriter {
                                          {"end", or_null(end >= 0, end)},
                                          {"lag", or_null(is_known, end - committed)}});
       lag.add(is_known ? std::max<int64_t>(end - committed, 0) : 0);
-      lag.has_high &= is_known || end == start;  // nobody is behind in an empty partition
+      lag.has_high &= is_known || end == start;  // An empty partition adds no lag.
       markers += is_known && committed < end ? markers_in(traffic, place, committed, end) : 0;
       if (end != (committed >= 0 ? committed : start)) {
         behind.push_back(sentence(

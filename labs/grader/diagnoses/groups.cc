@@ -14,7 +14,7 @@ int64_t session_ms_of(const Traffic& traffic, const Member& member) {
                              : std::strtoll(setting.c_str(), nullptr, 10);
 }
 
-// 0 if `waiting` does not wait for `dead`.
+// Returns how much longer `waiting` must wait for the removal of `dead`, or 0 if it does not wait.
 int64_t wait_left_us(const Traffic& traffic, const Member& waiting, const Member& dead) {
   const bool is_classic = dead.is_classic();
   const int64_t since_us =
@@ -57,7 +57,7 @@ std::optional<Diagnosis> waiting_for_member(const Traffic& traffic, const Member
   return std::nullopt;
 }
 
-// The latest rebalance ended when the session of a disconnected member timed out.
+// Reports that the latest rebalance ended only when the session of a disconnected member timed out.
 std::optional<Diagnosis> waited_for_member(const Traffic& traffic, const Members& members) {
   const Join& rebalance = latest_rebalance(members);
   const int64_t wait_us = rebalance.handled_us - rebalance.arrived_us;
@@ -94,7 +94,8 @@ int64_t last_poll_us(const Traffic& traffic, const Member& member) {
                                         : second_us);
 }
 
-// A delivery to this member before it left, whose records the group has still not committed.
+// Returns a delivery to the member before it left, whose records the group has still not committed,
+// or null.
 const Fetch* uncommitted_delivery(const Traffic& traffic, const Member& member) {
   const std::string& group = member.join.group;
   const int64_t due_us = last_poll_us(traffic, member);

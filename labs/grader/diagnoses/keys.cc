@@ -17,7 +17,7 @@ std::optional<Diagnosis> hot_key(const Traffic& traffic, const Writes& run) {
   }
   std::map<std::pair<int32_t, std::string>, int64_t> seen;  // by partition and key
   std::map<int32_t, int64_t> stored;
-  int64_t sampled = 0;  // the recording has only the first records of a large batch
+  int64_t sampled = 0;  // The recording has only the first records of a large batch.
   for (const Write* write : run) {
     stored[write->partition] += write->count;
     for (const auto& [key, value] :
@@ -62,7 +62,8 @@ std::optional<Diagnosis> unused_partitions(const Traffic& traffic, const Writes&
   if ((sample.empty() || !sample[0].first) &&
       (library == Library::ConsoleTool || library == Library::Java ||
        library == Library::FranzGo)) {
-    return std::nullopt;  // their partitioners stay with one partition for many batches
+    // These libraries keep records without a key in one partition for many batches.
+    return std::nullopt;
   }
   return Diagnosis("unused-partitions", info, "keys.md", {*run.back()})
       .titled("The records of {} went to only {} of its {} partitions.",
@@ -105,7 +106,7 @@ Diagnosis split_key_between(const Traffic& traffic, const std::string& key, cons
 // Only each producer's latest run counts, so a corrected partitioner ends the diagnosis.
 std::optional<Diagnosis> split_key(const Traffic& traffic, const Writes& all) {
   constexpr size_t sampled_max = 2000;
-  constexpr size_t key_bytes_max = 200;  // the recording may cut a longer one
+  constexpr size_t key_bytes_max = 200;  // The recording may cut a longer key.
   std::map<std::tuple<std::string_view, Library, bool>, Writes> producers;
   for (const Write* write :
        all | std::views::drop(all.size() - std::min(all.size(), sampled_max)) |

@@ -21,7 +21,7 @@
 #include "protocol/api/09_offset_fetch.h"
 #include "protocol/api/32_describe_configs.h"
 
-const char* error_pages();  // CMakeLists.txt writes it
+const char* error_pages();  // CMakeLists.txt generates the definition.
 
 namespace kraftlab::diagnoses {
 namespace {
@@ -91,7 +91,8 @@ Result<> ask_for_offsets(kafka::BrokerLink& link, const Traffic& traffic, Cluste
   return {};
 }
 
-// The recording lacks what the console did, and what went around the tap.
+// Updates the topics from the broker's metadata. The recording lacks what the console did, and the
+// requests that did not pass through the tap.
 Result<kafka::MetadataResponse> ask_for_topics(kafka::BrokerLink& link, Traffic& traffic) {
   const auto named = TRY(link.ask<kafka::MetadataResponse>(
       kafka::metadata_request(std::optional(traffic.topics)), response_ms_max));
@@ -113,7 +114,7 @@ Result<kafka::MetadataResponse> ask_for_topics(kafka::BrokerLink& link, Traffic&
   return metadata;
 }
 
-// Asks for those of the topics that clients have used.
+// Asks for the settings of the broker, and of the topics that clients have used.
 Result<> ask_for_settings(kafka::BrokerLink& link, const kafka::MetadataResponse& metadata,
                           Traffic& traffic) {
   constexpr int8_t topic_resource = 2;
@@ -124,7 +125,8 @@ Result<> ask_for_settings(kafka::BrokerLink& link, const kafka::MetadataResponse
       request.resources.push_back({topic_resource, topic, std::nullopt});
     }
   }
-  for (const auto& broker : metadata.brokers) {  // it describes only itself
+  // A broker describes only itself, so the request names every broker.
+  for (const auto& broker : metadata.brokers) {
     request.resources.push_back({broker_resource, std::to_string(broker.node_id), std::nullopt});
   }
   const auto described = TRY(link.ask<kafka::DescribeConfigsResponse>(request, response_ms_max));
@@ -144,7 +146,7 @@ Result<> ask_brokers(const kafka::HostPort& address, const kafka::NetworkConfig&
   const auto metadata = TRY(ask_for_topics(link, traffic));
   TRY(ask_for_settings(link, metadata, traffic));
   for (const auto& broker : metadata.brokers) {
-    // The only broker is the one at hand, even if it advertises a wrong address.
+    // A single broker is reached at the bootstrap address, because it may advertise a wrong one.
     const kafka::HostPort advertised{broker.host, broker.port};
     auto own = kafka::BrokerLink::open(metadata.brokers.size() == 1 ? address : advertised, network,
                                        response_ms_max);
@@ -168,7 +170,8 @@ std::string ask_cluster(const Options& options, Traffic& traffic) {
   auto network = options.command_config.empty()
                      ? kafka::NetworkConfig()
                      : value_or_throw(kafka::read_security_config(options.command_config));
-  network.client_id = kafka::evidence::console_client_id;  // which is not recorded
+  // The broker does not record the requests of this client id.
+  network.client_id = kafka::evidence::console_client_id;
   network.warns = false;
   network.request_timeout_ms = response_ms_max;
   network.setup_timeout = {response_ms_max, response_ms_max};
@@ -187,12 +190,12 @@ nlohmann::json report_for(const Options& options) {
   const bool is_live = !options.live.empty();
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   Recording recording =
-      is_live && !std::filesystem::exists(options.live)  // its broker has not started yet
+      is_live && !std::filesystem::exists(options.live)  // The broker has not started yet.
           ? Recording()
           : value_or_throw(read_recording(is_live ? options.live : options.recording, is_live));
   recording.is_live = is_live;
   if (is_live) {
-    // The recording has grown while it was read.
+    // The recording may have grown while it was read, so its end may be later than `now`.
     recording.to_us = std::max<int64_t>(recording.to_us, now / std::chrono::microseconds(1));
   } else if (recording.entries.empty() && std::filesystem::is_directory(options.recording)) {
     throw std::runtime_error(options.recording + " has no live recording; name a recording's file");

@@ -74,7 +74,8 @@ std::string part_of(const Traffic& traffic, const TopicKey& key, const std::set<
                       : "");
 }
 
-// kraftlab's broker records all topics but Kafka's own. Behind the tap, only a lookup tells.
+// Returns whether the topic certainly does not exist. kraftlab's broker records all topics but
+// Kafka's own. Behind the tap, only a failed lookup shows that a topic is missing.
 bool is_missing(const Traffic& traffic, const std::string& topic) {
   return !traffic.topics.contains(topic) && !topic.starts_with("__") &&
          (!traffic.quorums.empty() || traffic.incarnations.contains(topic) ||

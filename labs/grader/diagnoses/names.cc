@@ -41,7 +41,7 @@ std::string visible_text(std::string_view text) {
 }
 
 std::string in_backticks(std::string_view name) {
-  constexpr size_t columns_max = 249;  // the longest name of a topic
+  constexpr size_t columns_max = 249;  // A topic's name has at most this many characters.
   std::string text(clipped(visible_text(name), columns_max));
   std::ranges::replace(text, '`', '\'');
   return name.empty() ? "(unnamed)" : '`' + text + '`';

@@ -1,4 +1,4 @@
-// Where a consumer starts to read.
+// Diagnoses of the offset at which a consumer starts to read.
 #include <algorithm>
 #include <cstdlib>
 #include <ranges>
@@ -31,8 +31,9 @@ int64_t records_before(const Traffic& traffic, const Reading& reading) {
   return std::max<int64_t>(0, reading.first().offset - std::max<int64_t>(log_start, 0));
 }
 
-// The program asked for the end itself, so no setting moved it there. Only some libraries apply
-// `auto.offset.reset` without asking for a committed offset, and only if they have no group.
+// Returns whether the program chose its first offset itself, so that no setting moved it there.
+// Only some libraries apply `auto.offset.reset` without asking for a committed offset, and only if
+// they have no group.
 bool has_chosen_its_offset(const Traffic& traffic, const Reading& start) {
   using enum Library;
   const Connection& own = traffic.connection(start.first());
@@ -91,7 +92,7 @@ std::optional<Diagnosis> started_at_end(const Reader& reader) {
     });
   });
   if (has_read) {
-    return std::nullopt;  // many programs want only new records
+    return std::nullopt;  // Many programs want only new records.
   }
   const bool has_committed = reader.has_commits() && !is_console_group(reader.group());
   ToolCommand reset("kafka-consumer-groups.sh", ToolCommand::Login::IfKnown);

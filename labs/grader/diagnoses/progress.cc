@@ -8,9 +8,10 @@
 namespace kraftlab::diagnoses {
 namespace {
 
-constexpr int64_t settled_us = 6 * second_us;  // longer than auto-commit's interval
+constexpr int64_t settled_us = 6 * second_us;  // Longer than the default interval of auto-commit.
 
-// The group has tried to commit, so the error or the abort is the cause.
+// Returns whether the group's last commit failed or was aborted. The error or the abort then
+// explains why the offset does not advance.
 bool has_failed_commit(const Reader& reader) {
   for (const Commit& commit : reader.traffic.model.commits | std::views::reverse) {
     if (commit.group == reader.group() && commit.topic == reader.topic) {
@@ -46,7 +47,7 @@ std::optional<Diagnosis> no_commits(const Reader& reader) {
   return std::nullopt;
 }
 
-// The offset of the last record in this response, or -1 if that is not known.
+// Returns the offset of the last record in the response, or -1 if that is not known.
 int64_t last_record_in(const Traffic& traffic, const Fetch& delivery) {
   const auto response = traffic.response_to(delivery);
   if (response.aborted_transactions && !response.aborted_transactions->empty()) {
@@ -97,7 +98,8 @@ std::optional<Diagnosis> commit_off_by_one(const Reader& reader) {
   return std::nullopt;
 }
 
-// From the coordinator, if it responded. -1: there is none.
+// Returns the committed offset from the coordinator if it responded, or else from the recording.
+// Returns -1 if the group has none.
 int64_t committed_offset(const Reader& reader, int32_t partition) {
   const auto& current = all_at(reader.traffic.cluster.committed, reader.group());
   const auto& commits = reader.commits(partition);
@@ -160,7 +162,7 @@ const Fetch* delivery_from(const Traffic& traffic, const Reading& reading, int64
   return found != reading.fetches.end() ? *found : nullptr;
 }
 
-// The commits that changed the partition's offset.
+// Returns the commits that changed the partition's offset.
 std::vector<const Commit*> advances_in(const Reader& reader, int32_t partition) {
   std::vector<const Commit*> advances;
   int64_t offset = reader.partitions.at(partition).front().committed;
@@ -170,7 +172,8 @@ std::vector<const Commit*> advances_in(const Reader& reader, int32_t partition) 
   return advances;
 }
 
-// Since that time, its member has committed records that came no later than `waiting`.
+// Returns whether the client that fetched `waiting` is still working through earlier fetches: since
+// `since_us`, it has committed records that came no later than `waiting`.
 bool works_off_backlog(const Reader& reader, const Fetch& waiting, int64_t since_us) {
   return std::ranges::any_of(reader.partitions, [&](const auto& partition) {
     const auto advances = advances_in(reader, partition.first);
@@ -189,7 +192,8 @@ std::optional<Diagnosis> stalled_commits(const Reader& reader) {
     const Reading& reading = readings.back();
     const int64_t committed = committed_offset(reader, partition);
     const Fetch* waiting = delivery_from(traffic, reading, std::max<int64_t>(committed, 0));
-    const bool wants_only_new = reading.is_from_end && committed < 0;  // as a live dashboard does
+    // A program such as a live dashboard starts at the end, and has no need to commit.
+    const bool wants_only_new = reading.is_from_end && committed < 0;
     if (waiting == nullptr || wants_only_new || committed >= reader.fetched_until(reading) ||
         !(traffic.has_all_since(*waiting) || traffic.cluster.committed.contains(reader.group()))) {
       continue;
@@ -223,7 +227,8 @@ std::optional<Diagnosis> stalled_commits(const Reader& reader) {
   return std::nullopt;
 }
 
-// The member that made this reading disconnected without leaving, before the next one began.
+// Returns whether the member that made the reading `before` disconnected without leaving, before
+// the reading `again` began.
 bool has_vanished(const Reader& reader, const Reading& before, const Reading& again) {
   const Traffic& traffic = reader.traffic;
   return std::ranges::any_of(traffic.groups.at(reader.group()), [&](const auto& one) {
@@ -254,7 +259,8 @@ std::optional<Diagnosis> redelivered(const Reader& reader) {
       repeats.add(to - from);
       proof = {*again.delivery, *first};
     } else {
-      repeats.has_high &= first == nullptr;  // a rebalance discards fetched records, too
+      // A rebalance discards fetched records, too, so this partition's repeats are not counted.
+      repeats.has_high &= first == nullptr;
     }
     repeats.has_high &=
         readings.size() == 2 && to == std::min(before.delivery->next, again.delivery->next);
@@ -332,7 +338,7 @@ int64_t lag_at(const Traffic& traffic, const Commit& commit) {
 std::optional<Diagnosis> growing_lag(const Reader& reader) {
   constexpr int64_t step_us = 4 * second_us;
   for (const auto& [partition, readings] : reader.partitions) {
-    std::vector<const Commit*> steps;  // the newest first
+    std::vector<const Commit*> steps;  // The newest commit is first.
     std::vector<int64_t> lags;
     for (const Commit* commit : reader.commits(partition) | std::views::reverse) {
       if (steps.empty() || (steps.size() < 4 && commit->offset < steps.back()->offset &&
@@ -367,7 +373,7 @@ std::optional<Diagnosis> no_progress(const Reader& reader) {
 void diagnose_progress(const Traffic& traffic, Diagnoses& found) {
   check_readers(traffic, {no_commits, commit_off_by_one, misplaced_commit, growing_lag}, found,
                 has_failed_commit);
-  // Other readers may go back, or never commit, by design.
+  // A reader that is not expected to commit may go back, or never commit, by design.
   check_readers(traffic, {no_progress, redelivered}, found, [](const Reader& reader) {
     return !reader.is_expected_to_commit() || has_failed_commit(reader);
   });

@@ -35,7 +35,7 @@ struct Reader {
     return std::ranges::any_of(partitions,
                                [](auto& one) { return one.second.back().delivery != nullptr; });
   }
-  // Returns the offset before which that reading certainly got every record.
+  // Returns the offset before which `reading` certainly got every record.
   int64_t fetched_until(const Reading& reading) const {
     const Fetch* last = reading.delivery;
     return last == nullptr ? reading.lowest
@@ -46,13 +46,14 @@ struct Reader {
   bool reads_all_partitions() const {
     return std::ssize(partitions) >= traffic.partition_count(topic);
   }
-  // Its offset was reset to before the start of this reading.
+  // Returns whether the group's offset was later reset to before the start of `reading`.
   bool was_reset(const Reading& reading) const {
     const auto& all = commits(reading.first().partition);
     return !all.empty() && all.back()->frame > reading.first().frame &&
            all.back()->offset < reading.first().offset;
   }
-  // The group's members have subscribed to the topic. Otherwise, the program chooses its partitions.
+  // Returns whether the group's members have subscribed to the topic. Otherwise, the program
+  // chooses its partitions.
   bool is_subscribed() const {
     return std::ranges::any_of(all_at(traffic.groups, group()), [&](const auto& one) {
       const Member& member = one.second;
@@ -61,7 +62,8 @@ struct Reader {
              (assigned != member.assignment.end() && assigned->first == topic);
     });
   }
-  // A stream processor reads such a topic from the beginning at each start, and commits nothing.
+  // Returns whether the topic seems to hold a stream processor's state. A processor reads such a
+  // topic from the beginning at each start, and commits nothing.
   bool restores_state() const {
     return topic.contains("changelog") || (traffic.is_compacted(topic) && !has_commits()) ||
            (traffic.groups.contains(group()) && !is_subscribed());

@@ -53,14 +53,14 @@ kafka::Result<bool> read_entries(const fs::path& file, const std::function<void(
 // How far a node's recording has been read.
 struct Bookmark {
   PartName part;
-  uint64_t entries = 0;  // of that part
-  uint64_t parts = 0;    // as in Recording
+  uint64_t entries = 0;  // How many entries of `part` have been read.
+  uint64_t parts = 0;    // `parts` and `deleted_parts` have the same meaning as in Recording.
   uint64_t deleted_parts = 0;
 };
 
-// A checkpoint is an evidence file with a window's entries. It ends with a deed that has the bookmark,
-// and the time before which the window is incomplete. It is only a cache, so the diagnoses do without
-// one that cannot be written or read.
+// A checkpoint is an evidence file with a window's entries. It ends with a Deed entry that has the
+// bookmark, and the time before which the window is incomplete. A checkpoint is only a cache, so
+// the diagnoses also work if it cannot be written or read.
 void save_checkpoint(const fs::path& file, const Recording& recording, const Bookmark& last) {
   const auto write = [&](std::FILE* out) {
     const auto put = [&](std::string_view bytes) {
@@ -109,7 +109,8 @@ kafka::Result<Recording> read_node(const fs::path& folder, const std::set<PartNa
   Window window;
   const Bookmark saved = load_checkpoint(checkpoint, *parts.rbegin(), window);
   Bookmark last = saved;
-  PartName previous{0, saved.part.start, saved.part.part - 1};  // that was read to its end
+  // The last part that was read to its end.
+  PartName previous{0, saved.part.start, saved.part.part - 1};
   for (auto part = parts.lower_bound(saved.part); part != parts.end(); ++part) {
     const auto deleted =
         static_cast<uint64_t>(part->part - 1 - (part->start == previous.start ? previous.part : 0));
@@ -125,7 +126,8 @@ kafka::Result<Recording> read_node(const fs::path& folder, const std::set<PartNa
         window.add(std::move(entry));
         last = {*part, entries, last.parts, last.deleted_parts};
       } else if (entry.type == Type::Connection && entry.text == "CONTROLLER") {
-        window.add(std::move(entry));  // so that the window still drops its requests
+        // The window needs this entry again, so that it still drops the connection's requests.
+        window.add(std::move(entry));
       }
     };
     const bool was_read = TRY(read_entries(folder / to_string(*part), add));

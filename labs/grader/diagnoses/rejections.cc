@@ -22,7 +22,7 @@ bool is_query(ApiKey api) {
          (kafka::name(api).starts_with("List") && api != ApiKey::ListOffsets);
 }
 
-// Returns whether it is a problem, or nothing if it is not worth a diagnosis.
+// Returns whether the failure is a problem, or nothing if it is not worth a diagnosis.
 std::optional<bool> level_of(const Traffic& traffic, const Failure& failure) {
   if (failure.info.severity == Severity::Fatal) {
     return !is_query(failure.api);
@@ -48,7 +48,8 @@ std::optional<bool> level_of(const Traffic& traffic, const Failure& failure) {
   return has_given_up && is_final ? std::optional(false) : std::nullopt;
 }
 
-// The grader injected this error, and saw the program exit with a failure, as it should.
+// Returns whether the grader injected this error, and the program then exited with a failure, as it
+// should.
 bool is_noticed_fault(const Traffic& traffic, const Fact& rejected) {
   return rejected.is_dropped && rejected.incarnation >= 0 &&
          traffic.model.incarnations[static_cast<size_t>(rejected.incarnation)].status != 0;
@@ -138,7 +139,8 @@ class Denials {
 void diagnose_rejections(const Traffic& traffic, Diagnoses& found) {
   constexpr size_t explained_max = 1000;
   const std::vector<Failure> failures = failures_in(traffic);
-  std::multimap<std::pair<bool, int64_t>, const Failure*> ranked;  // current and new ones first
+  // Current failures come first, and then the newest.
+  std::multimap<std::pair<bool, int64_t>, const Failure*> ranked;
   for (const Failure& failure : failures) {
     ranked.insert({{failure.is_over, -failure.last().arrived_us}, &failure});
   }

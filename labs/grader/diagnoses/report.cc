@@ -18,8 +18,8 @@ namespace {
 
 using nlohmann::json;
 
-constexpr size_t reported_max = 100;  // in each list
-constexpr int64_t separate_max = 6;   // so many clients fit on a screen
+constexpr size_t reported_max = 100;  // The most entries in each list of the report.
+constexpr int64_t separate_max = 6;   // This many client summaries fit on a screen.
 
 json proof_json(const Traffic& traffic, const std::vector<Fact>& proof) {
   json requests = json::array();
@@ -57,13 +57,15 @@ json diagnosis_json(const Traffic& traffic, const Diagnosis& one, const std::str
   return object;
 }
 
-// What has no summary.
+// The clients and groups that have no summary.
 struct Omitted {
   std::vector<std::string> clients;
-  std::vector<std::string> tools;     // among those clients; nodes are not named
-  std::vector<std::string> unlisted;  // likewise, beyond `reported_max`
+  // The tools among `clients`. Brokers and controllers are not named.
+  std::vector<std::string> tools;
+  // The other `clients`, which did not fit into `reported_max`.
+  std::vector<std::string> unlisted;
   std::vector<std::string> groups;
-  int64_t records = 0;  // that those clients sent
+  int64_t records = 0;  // The number of records that `clients` sent.
 };
 
 std::string distinct_names(const std::vector<std::string>& names) {
@@ -83,7 +85,8 @@ std::string likeness_of(const Summary& summary) {
 json clients_json(const Traffic& traffic, const std::vector<Activity>& all,
                   const std::map<Place, int64_t>& ends, Omitted& omitted) {
   const bool is_few = std::ranges::count(all, false, &Activity::is_tool) <= separate_max;
-  std::vector<std::pair<Summary, std::vector<std::string>>> listed;  // with the ids of its clients
+  // Each summary, with the ids of the clients that share it.
+  std::vector<std::pair<Summary, std::vector<std::string>>> listed;
   std::map<std::string, size_t> positions;
   for (const Activity& one : all) {
     Summary summary = one.is_tool ? Summary() : client_summary(traffic, one, ends);

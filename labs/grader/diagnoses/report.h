@@ -7,11 +7,13 @@
 
 namespace kraftlab::diagnoses {
 
-// `bootstrap` and `command_config` go into the commands. `remark` ends the summary.
+// `bootstrap` and `command_config` go into the suggested commands. `remark` is added to the
+// report's `summary` field.
 nlohmann::json report_on(const Traffic& traffic, const std::string& bootstrap,
                          const std::string& command_config, const std::string& remark);
 
-// `is_brief`: the recording and its broker are gone, so there are no requests, commands or summary.
+// With `is_brief`, the text has no requests, commands or summaries. That is for a run whose
+// recording and broker no longer exist.
 std::string report_text(const nlohmann::json& report, size_t columns, bool is_brief);
 
 }  // namespace kraftlab::diagnoses

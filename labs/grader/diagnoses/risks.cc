@@ -12,7 +12,8 @@
 namespace kraftlab {
 namespace {
 
-using Attempts = std::vector<const Record*>;  // to write one content to one topic
+// The attempts to write one content to one topic.
+using Attempts = std::vector<const Record*>;
 
 int process_of(const Model& model, const Fact& fact) {
   return model.exchanges.at(fact.frame - 1).process.id;
@@ -39,7 +40,8 @@ class CoveringCommits {
     }
   }
 
-  // Null if there is none after the write.
+  // Returns the commit that certainly covers the write's input, or null if no such commit follows
+  // the write.
   const Commit* of(const Record& write) {
     const auto [known, is_new] = by_frame_.try_emplace(write.frame);
     if (is_new) {
@@ -51,7 +53,7 @@ class CoveringCommits {
  private:
   struct Input {
     std::vector<const Fetch*> fetches;
-    std::vector<const Commit*> commits;  // with rising offsets
+    std::vector<const Commit*> commits;  // Each commit has a higher offset than the one before.
   };
 
   const Commit* find(const Record& write) {
@@ -78,7 +80,7 @@ class CoveringCommits {
   std::map<uint64_t, const Commit*> by_frame_;
 };
 
-// Each of these three returns an empty text if it finds nothing.
+// Each of the next three functions returns an empty text if it finds no risk.
 std::string early_commit_among(const Attempts& attempts, CoveringCommits& commits) {
   const Record& first = *attempts.front();
   const Commit* commit = first.transactional_id.empty() ? commits.of(first) : nullptr;
@@ -106,7 +108,8 @@ std::string rejection_among(const Attempts& attempts) {
 }
 
 std::string duplicate_among(const Model& model, const Attempts& attempts) {
-  std::map<int, const Record*> stored;  // by process: a new one cannot know what is stored
+  // The first stored attempt of each process. A new process cannot know what is already stored.
+  std::map<int, const Record*> stored;
   for (const Record* attempt : attempts | std::views::filter(&Record::is_committed)) {
     const Record* first = stored.try_emplace(process_of(model, *attempt), attempt).first->second;
     if (first->frame != attempt->frame && !first->is_acknowledged()) {

@@ -9,7 +9,7 @@
 
 namespace kraftlab {
 
-// One sentence for each topic and kind.
+// Each list has at most one sentence for each topic and kind of risk.
 struct Risks {
   std::vector<std::string> unsafe;
   // Copies from the retries of a producer without idempotence, which at-least-once delivery allows.

@@ -18,7 +18,8 @@ constexpr size_t example_bytes_max = 80;
 struct Tally {
   const char* kind;
   int64_t count = 0;
-  std::string example = {};  // the smallest, so that each search shows the same one
+  // The example is the smallest content, so that each search shows the same one.
+  std::string example = {};
 
   void add(const std::string& content, int64_t copies) {
     if (copies > 0) {

@@ -12,13 +12,15 @@
 
 namespace kraftlab {
 
-// A record's key and value as one text. A program that sends it again makes a new timestamp.
+// Returns a record's key and value as one text. The timestamp is left out, because a program that
+// sends the record again gives it a new one.
 std::string content_of(const Record& record);
 
 struct TopicOutput {
   int64_t count = 0;
   std::unordered_map<std::string, int64_t> copies;  // by content
-  // Otherwise the records differ from run to run, as with a time or a random id in them.
+  // False if the records differ from run to run, for example because they contain a time or a
+  // random id.
   bool is_repeatable = true;
 
   int64_t copies_of(const std::string& content) const;
@@ -26,17 +28,19 @@ struct TopicOutput {
 
 struct RunOutput {
   std::map<std::string, TopicOutput> topics;
-  std::map<std::pair<std::string, std::string>, int64_t> offsets;  // their sum, by group and topic
+  // The sum of the committed offsets of all partitions, by group and topic.
+  std::map<std::pair<std::string, std::string>, int64_t> offsets;
 
-  const TopicOutput& topic(const std::string& name) const;  // empty if nothing was stored
+  // Returns an empty output if the run stored nothing in the topic.
+  const TopicOutput& topic(const std::string& name) const;
 };
 
 RunOutput run_output_of(const Model& model);
 
-// What to expect, given two runs without faults.
+// Returns the output to expect of any run, given two runs without faults.
 RunOutput baseline_of(const RunOutput& first, RunOutput second);
 
-// One sentence for each topic or group that differs.
+// Returns one sentence for each topic or group that differs from the baseline.
 std::vector<std::string> output_differences(const RunOutput& baseline, const RunOutput& output);
 
 }  // namespace kraftlab

@@ -14,11 +14,13 @@ struct fmt::formatter<kraftlab::Bounds> : formatter<string_view> {
 
 namespace kraftlab::diagnoses {
 
-// For an offset, a partition, a setting, or a number that one response or the brokers gave.
+// Use exactly() for an offset, a partition, a setting, or a number that one response or the brokers
+// gave.
 inline Bounds exactly(int64_t number) {
   return {number, number};
 }
-// For a count of what the recording shows. It is a lower bound unless nothing can be missing.
+// Use counted() for a count of what the recording shows. The count is only a lower bound unless
+// `is_complete`.
 inline Bounds counted(int64_t count, bool is_complete) {
   return {count, count, is_complete};
 }
@@ -31,7 +33,8 @@ std::string sentence(fmt::format_string<Args...> words, Args&&... args) {
 
 std::string amount(const Bounds& count, const std::string& noun);  // "at least 3 records"
 std::string numbered(const std::string& noun, const std::vector<int32_t>& ids);  // "nodes 1 and 2"
-std::string list_of(const std::vector<std::string>& names);  // the first few, in backticks
+// Lists the first few names in backticks, and counts the rest.
+std::string list_of(const std::vector<std::string>& names);
 std::string series(const std::vector<std::string>& items, size_t listed_max = 4);  // "a, b and c"
 std::string duration(int64_t span_us);
 std::string clock_time(int64_t time_us);

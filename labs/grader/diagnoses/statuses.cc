@@ -15,7 +15,7 @@ namespace {
 struct StatusVisitor {
   Status status;
   bool has_error_code = false;
-  std::vector<Status>* found = nullptr;  // set for the second visit
+  std::vector<Status>* found = nullptr;  // Null during the first visit.
 
   void take_text(std::string_view field, const std::string& text) {
     if (text.empty()) {
@@ -121,7 +121,7 @@ struct StatusReaders {
   std::vector<Status> (*statuses)(int16_t, std::string_view, const Status&);
 };
 
-// A header is decoded only if its API key is known.
+// at() cannot fail here, because a header is decoded only if its API key is known.
 const StatusReaders& status_readers(const kafka::RequestHeader& header) {
   static const auto by_key = [] {
     std::map<kafka::ApiKey, StatusReaders> all;

@@ -14,7 +14,7 @@ namespace kraftlab::diagnoses {
 
 // One part of a message. It inherits the names of the parts that contain it.
 struct Status {
-  std::string topic;  // or the name of another resource
+  std::string topic;  // The name of a topic, or of another resource such as a broker.
   kafka::Uuid topic_id;
   int32_t partition = -1;
   std::string group;

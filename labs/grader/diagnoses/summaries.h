@@ -31,7 +31,8 @@ inline void put_bounds(nlohmann::json& facts, const std::string& name, const Bou
   facts[name + "_at_least"] = bounds.low;
 }
 
-// The high watermarks: from the brokers, or else the latest that the recording shows.
+// Returns each partition's high watermark: from the brokers, or else the latest that the recording
+// shows.
 std::map<Place, int64_t> partition_ends(const Traffic& traffic);
 
 Summary client_summary(const Traffic& traffic, const Activity& one,
@@ -39,7 +40,7 @@ Summary client_summary(const Traffic& traffic, const Activity& one,
 Summary group_summary(const Traffic& traffic, const std::string& group,
                       std::set<std::string> topics, const std::map<Place, int64_t>& ends);
 
-// member_summaries.cc
+// The following functions are defined in member_summaries.cc.
 nlohmann::json members_json(const Activity& one);
 void add_subscription(const Traffic& traffic, const Activity& one, Summary& out);
 void add_member_state(const Traffic& traffic, const Activity& one, Summary& out);

@@ -16,8 +16,8 @@ class ToolCommand {
   ToolCommand& flag(std::string_view name);
   ToolCommand& option(std::string_view name, std::string_view value);
 
-  // Without a bootstrap address, the line has the placeholders HOST:PORT and admin.properties.
-  // It is empty if the tool or a terminal would read one of the values differently.
+  // Without a bootstrap address, the line has the placeholders HOST:PORT and admin.properties. The
+  // line is empty if the tool or a terminal would change one of the values.
   std::string line(std::string_view bootstrap = {}, std::string_view command_config = {}) const;
 
  private:

@@ -1,4 +1,4 @@
-// What follows a client's lookup or creation of a topic.
+// Diagnoses of what follows a client's lookup or creation of a topic.
 #include <algorithm>
 #include <ranges>
 
@@ -11,11 +11,12 @@
 namespace kraftlab::diagnoses {
 namespace {
 
-constexpr size_t examined_topics_max = 100;  // each is compared with all topics or connections
+// The work is limited, because each examined topic is compared with all topics or connections.
+constexpr size_t examined_topics_max = 100;
 
 // The latest requests about one topic.
 struct TopicUse {
-  const Fact* miss = nullptr;  // a lookup that did not find it
+  const Fact* miss = nullptr;  // A lookup that did not find the topic.
   int misses = 0;
   const Fact* write = nullptr;
   const Fact* fetch = nullptr;
@@ -56,7 +57,8 @@ TopicUses topic_uses(const Traffic& traffic) {
   return uses;
 }
 
-// The nearest first, and then the oldest. orders-1 is no misspelling of orders-2.
+// Returns the topics of which `name` may be a misspelling: the nearest first, and then the oldest.
+// orders-1 is no misspelling of orders-2.
 std::vector<std::string> similar_topics(const Traffic& traffic, const std::string& name,
                                         const TopicUses& uses) {
   const auto without_numbers = [](std::string text) {
@@ -76,7 +78,8 @@ std::vector<std::string> similar_topics(const Traffic& traffic, const std::strin
   return {names.begin(), names.end()};
 }
 
-// librdkafka looks for its coordinator, but does not join while none of its topics exists.
+// Returns the group of the client that missed the topic. librdkafka looks for its coordinator, but
+// does not join while none of its topics exists.
 std::string group_behind(const Traffic& traffic, const TopicUse& use) {
   if (use.subscriber != nullptr || use.write != nullptr) {
     return use.subscriber != nullptr ? use.subscriber->join.group : "";
@@ -106,7 +109,8 @@ bool may_create_topic(const Traffic& traffic, const Fact& lookup) {
          !request->topics->empty();
 }
 
-// Since `last`, a client with the same id has used the other topic in the same way.
+// Returns whether, since `last`, a client with the same id has used the other topic in the same
+// way.
 bool has_corrected_name(const Traffic& traffic, const Fact& last, const TopicUse& wrong,
                         const TopicUse& other, bool is_consumer) {
   const auto follows = [&](const Fact* use) {
@@ -128,7 +132,9 @@ bool is_known_topic(const Traffic& traffic, const std::string& topic, const Topi
   if (use.miss == nullptr || traffic.is_before_deletion(topic, use.miss->arrived_us)) {
     return true;
   }
-  if (!traffic.topics.contains(topic)) {  // Kafka Streams creates its topics in the rebalance
+  // Kafka Streams creates its topics in the rebalance, so a joining member may still create the
+  // topic.
+  if (!traffic.topics.contains(topic)) {
     return use.subscriber != nullptr && use.subscriber->partitions < 0 &&
            traffic.is_open(use.subscriber->heard);
   }
@@ -193,7 +199,8 @@ bool is_of_earlier_consumer(const Connection& one, const Connection& own) {
          std::ranges::any_of(one.exchanges, is_of_consumer);
 }
 
-// Since the lookup's connection began, its client has only introduced itself and disconnected.
+// Returns whether the client has only introduced itself and disconnected since the lookup's
+// connection began.
 bool has_only_looked(const Traffic& traffic, const TopicLookup& lookup) {
   const Connection& own = traffic.connection(lookup);
   const auto is_introduction = [](const Exchange* exchange) {
@@ -275,7 +282,8 @@ void closed_without_produce(const Traffic& traffic, Diagnoses& found) {
 
 void diagnose_topics(const Traffic& traffic, Diagnoses& found) {
   const TopicUses uses = topic_uses(traffic);
-  std::multimap<uint64_t, std::string, std::greater<>> unknown;  // the newest first
+  // The topic that was missed last is first.
+  std::multimap<uint64_t, std::string, std::greater<>> unknown;
   for (const auto& [topic, use] : uses) {
     if (!is_known_topic(traffic, topic, use)) {
       unknown.emplace(use.miss->frame, topic);

@@ -43,7 +43,8 @@ void read_existence(Traffic& traffic) {
   }
 }
 
-// Most responses are to writes and fetches, which show if there is no error to look for.
+// Fills Traffic::errors. Most responses are to writes and fetches, whose errors the model already
+// has, so such a response is decoded again only if it has an error or was throttled.
 void read_errors(Traffic& traffic, const std::vector<Write>& writes) {
   std::vector<int> shown(traffic.model.exchanges.size(), -1);
   const auto note = [&](const auto& one) {

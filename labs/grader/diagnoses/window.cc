@@ -20,7 +20,7 @@ bool is_request(const Entry& entry) {
   return entry.type == Type::Request || entry.type == Type::CutRequest;
 }
 
-// What an entry costs to decode. Record data only takes memory.
+// Estimates what an entry costs to decode. Record data only takes memory, so it weighs less.
 size_t weight_of(const Entry& entry) {
   constexpr size_t overhead = 250;
   constexpr size_t record_bytes_per_unit = 8;
@@ -63,7 +63,8 @@ size_t kind_of(const std::vector<Entry>& entries) {
 
 void Window::add(Entry entry) {
   if (entry.type == Type::Event && kafka::evidence::is_quorum_event(entry.text)) {
-    return;  // an idle broker records these, too, so they must not extend the period
+    // An idle broker records quorum events, too, so they must not extend the period.
+    return;
   }
   if (follows_gap_ && entry.time_us != 0) {
     follows_gap_ = false;

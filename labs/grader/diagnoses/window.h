@@ -18,13 +18,16 @@ namespace kraftlab::diagnoses {
 
 struct Recording {
   std::vector<kafka::evidence::Entry> entries;
-  std::vector<uint64_t> frames;  // of a file: the number that each request has in the whole file
-  int64_t from_us = 0;           // no request is missing from this time on
+  // If the recording is from one file, this has each request's frame number in the whole file.
+  std::vector<uint64_t> frames;
+  int64_t from_us = 0;  // No request is missing from this time on.
   int64_t to_us = 0;
-  bool is_whole = true;        // otherwise, the requests before `from_us` are a sample
-  bool is_live = false;        // `to_us` is the present
-  uint64_t parts = 0;          // of a live recording, including the following
-  uint64_t deleted_parts = 0;  // that the broker deleted before they were examined
+  bool is_whole = true;  // If false, the requests before `from_us` are a sample.
+  bool is_live = false;  // If true, `to_us` is the present.
+  // How many files a live recording has had, including the deleted ones.
+  uint64_t parts = 0;
+  // How many of those files the broker deleted before they were examined.
+  uint64_t deleted_parts = 0;
 };
 
 class Window {
@@ -35,7 +38,8 @@ class Window {
   void add(kafka::evidence::Entry entry);
   // Notes that requests before this time may be missing.
   void set_incomplete_before(int64_t time_us);
-  // Notes that entries are missing here. A connection counts as closed unless it is repeated.
+  // Notes that entries are missing here. An open connection then counts as closed, unless a later
+  // entry announces it again.
   void add_gap();
   Recording recording() const;
 
@@ -48,9 +52,9 @@ class Window {
   };
   // The older items of one connection.
   struct Sample {
-    std::vector<std::pair<uint64_t, size_t>> items;  // the position and kind of each
+    std::vector<std::pair<uint64_t, size_t>> items;  // Each item's position and kind_of().
     size_t weight = 0;
-    uint64_t closed_at = UINT64_MAX;  // the position of its Disconnection
+    uint64_t closed_at = UINT64_MAX;  // The position of the connection's Disconnection entry.
   };
 
   bool is_between_nodes(const kafka::evidence::Entry& entry, const std::string& client_id);
@@ -65,18 +69,19 @@ class Window {
   size_t weight_max_;
   std::map<uint64_t, Item> items_;  // by position
   uint64_t next_position_ = 0;
-  uint64_t first_recent_ = 0;  // the items before this position are samples or states
+  uint64_t first_recent_ = 0;  // The items before this position are samples or states.
   size_t recent_weight_ = 0;
   size_t sample_weight_ = 0;
   std::map<std::pair<uint64_t, uint64_t>, uint64_t> requests_;  // by connection and sequence
   std::map<uint64_t, Sample> samples_;                          // by connection
   std::map<std::pair<int, std::string>, uint64_t> states_;      // by node and subject
-  std::map<std::pair<int, std::string>, kafka::evidence::Entry> internal_states_;  // likewise
+  // The latest states of Kafka's internal topics, by node and subject.
+  std::map<std::pair<int, std::string>, kafka::evidence::Entry> internal_states_;
   std::set<uint64_t> open_connections_;
   std::set<uint64_t> node_connections_;
   uint64_t frames_ = 0;
   bool follows_gap_ = false;
-  Recording period_;  // without entries
+  Recording period_;  // Only the times and `is_whole` are set.
 };
 
 // Reads a file, or the folder of a live recording (recording.cc). With `is_live`, it saves a checkpoint

@@ -1,4 +1,4 @@
-// How a producer batches, connects and sets its timestamps.
+// Diagnoses of how a producer batches, connects and sets its timestamps.
 #include <algorithm>
 #include <ranges>
 
@@ -10,7 +10,7 @@ namespace {
 std::optional<Diagnosis> tiny_batches(const Traffic& traffic, const Writes& writes) {
   constexpr int64_t enough_to_count = 100;
   constexpr size_t step = 10;
-  constexpr int64_t step_us_max = 200'000;  // a slower producer has nothing to batch
+  constexpr int64_t step_us_max = 200'000;  // A slower producer has nothing to batch.
   constexpr size_t tiny_bytes = 4096;
   const Writes run = latest_run(traffic, writes);
   const int64_t batches = std::ssize(run);

@@ -28,7 +28,9 @@ void read_requested_batches(Model& model, const Exchange& exchange, std::vector<
       write.transactional_id = request->transactional_id.value_or("");
       write.error = no_answer;
       if (!write.transactional_id.empty()) {
-        write.transaction = static_cast<int>(model.records.size());  // until that record has one
+        // For now, this is the index of the batch's record. read_model_by_batch() replaces it with
+        // the index of that record's transaction.
+        write.transaction = static_cast<int>(model.records.size());
         Record& record = model.records.emplace_back(Record{write, write.topic, write.partition});
         record.producer_epoch = batch->producer_epoch();
         record.transactional_id = write.transactional_id;

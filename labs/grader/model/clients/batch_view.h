@@ -1,4 +1,5 @@
-// The model of a recording that may be of a load test, whose records would fill the memory.
+// Builds the model of a recording from batches instead of records. The recording may be of a load
+// test, whose records would fill the memory.
 #pragma once
 
 #include <cstdint>
@@ -20,11 +21,11 @@ struct Write : Fact {
   int64_t timestamp_ms = -1;
   bool is_idempotent = false;
   std::string transactional_id;
-  int transaction = -1;  // in Model::transactions
+  int transaction = -1;  // An index into Model::transactions, or -1.
   int32_t throttle_ms = 0;
-  std::string message;  // of its error
-  // Of a large one, the beginning and then zeros. Empty: only the response shows this write, because
-  // the recording has only the beginning of a large request.
+  std::string message;  // The error message in the response.
+  // A large batch has only its beginning, followed by zeros. If `batch` is empty, only the response
+  // shows this write, because the recording has only the beginning of a large request.
   std::span<const uint8_t> batch;
 };
 

@@ -13,7 +13,7 @@
 namespace kraftlab {
 namespace {
 
-// The library that a software name or a default client id stands for.
+// Returns the library that a software name or a default client id stands for.
 Library library_named(std::string_view name) {
   using enum Library;
   constexpr std::pair<std::string_view, Library> words[] = {{"librdkafka", Librdkafka},
@@ -76,7 +76,8 @@ Library library_of(const Connection& connection) {
                         : Library::Unknown;
 }
 
-// It shows a program from its start to its end: it looked up its topic, and then finished its work.
+// Returns whether the connection shows a program from its start to its end: the program looked up
+// its topic, and then finished its work.
 bool is_self_contained(const Connection& connection) {
   using kafka::ApiKey;
   bool has_looked_up = false;
@@ -137,7 +138,8 @@ class Origins {
     return connection.exchanges.front()->process.id != 0 || is_loopback(connection.host);
   }
 
-  // Of a client in a broker's container, that broker sees the process, and the others an address.
+  // If a client runs in a broker's container, that broker sees its process, and the other brokers
+  // see an address.
   bool is_local_to_some_brokers() const {
     return std::ranges::any_of(std::views::keys(remote_hosts_), [&](int node) {
       return local_nodes_.size() > local_nodes_.count(node);
@@ -158,7 +160,7 @@ class Origins {
 Connections recorded_connections(const std::vector<kafka::evidence::Entry>& entries) {
   using namespace kafka::evidence;
   Connections connections;
-  std::map<int, uint64_t> starts;  // by node: its latest
+  std::map<int, uint64_t> starts;  // The latest incarnation of each node.
   for (const Entry& entry : entries) {
     if (entry.type == Type::Connection) {
       const Connection opened{.listener = entry.text,
@@ -230,7 +232,9 @@ void identify_clients(const Model& model, Connections& all) {
     }
     connection.exchanges.push_back(&exchange);
   }
-  std::map<std::string, Library> libraries;  // some clients greet only on their first connection
+  // The library of each client is remembered, because some send ApiVersions only on their first
+  // connection.
+  std::map<std::string, Library> libraries;
   for (const auto& [id, connections] : by_id) {
     Origins origins;
     std::vector<const Connection*> identified;

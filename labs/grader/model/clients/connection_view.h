@@ -29,14 +29,20 @@ enum class Library : uint8_t {
 struct Connection {
   std::string listener;
   std::string host;
-  std::string origin;  // its process, process group or host, as far as they tell clients apart
-  std::string client;  // the same for all connections of a client; several clients may share it
+  // The client's process, process group or host, as far as these tell clients apart.
+  std::string origin;
+  // A key that is the same for all connections of a client. Clients that cannot be told apart share
+  // a key.
+  std::string client;
   Library library = Library::Unknown;
   int64_t opened_us = 0;
   int64_t closed_us = INT64_MAX;
-  bool has_recorded_end = false;  // a killed broker loses the end of its recording
+  // False if the recording has no disconnection, as when the broker was killed.
+  bool has_recorded_end = false;
   std::vector<const Exchange*> exchanges;
-  int first_byte = -1;  // broker/evidence/wrong_protocol.h
+  // If the client spoke the wrong protocol, the byte that shows which one. See
+  // broker/evidence/wrong_protocol.h.
+  int first_byte = -1;
 
   bool is_open() const { return closed_us == INT64_MAX; }
 };

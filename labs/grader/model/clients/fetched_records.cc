@@ -16,13 +16,14 @@ void settle_long_response(const Fetch& next, const Position& at, Fetched& got) {
 
 void count_batches(const Fetch& fetch, const kafka::FetchResponse::PartitionData& response,
                    Position& at, Fetched& got) {
-  std::set<std::pair<int64_t, int64_t>> aborted;  // producer and first offset
+  // The producer id and the first offset of each aborted transaction.
+  std::set<std::pair<int64_t, int64_t>> aborted;
   for (size_t i = 0; response.aborted_transactions && i < response.aborted_transactions->size();
        ++i) {
     const auto& one = (*response.aborted_transactions)[i];
     aborted.emplace(one.producer_id, one.first_offset);
   }
-  bool is_cut = false;  // in the header of a batch
+  bool is_cut = false;  // True if the recorded bytes end within the header of a batch.
   const auto walked = kafka::for_each_batch(response.records.bytes, [&](const auto& batch) {
     is_cut = batch.count() == 0 && fetch.bytes > int64_t{kafka::evidence::hole_head_bytes};
     if (is_cut || batch.next_offset() <= at.offset) {

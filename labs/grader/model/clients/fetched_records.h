@@ -23,19 +23,23 @@ struct Bounds {
 
 struct Position {
   const Fetch* last = nullptr;
-  int64_t offset = 0;         // after the batches that the recording has
-  int64_t unrecorded_to = 0;  // it has only the beginning of a long response, which may end here
+  // The next offset after the batches that the recording has.
+  int64_t offset = 0;
+  // If the recording has only the beginning of a long response, the offset at which that response
+  // ends at the latest. Otherwise 0.
+  int64_t unrecorded_to = 0;
 };
 
-// Of one consumer and one topic.
+// What one consumer fetched from one topic.
 struct Fetched {
   const Fetch* first = nullptr;
   const Fetch* first_delivery = nullptr;
   const Fetch* delivery = nullptr;
   Bounds records;
-  int64_t aborted = 0;  // which a `read_committed` consumer also gets, and skips
+  // The number of aborted records, which a `read_committed` consumer also gets, and skips.
+  int64_t aborted = 0;
   int64_t markers = 0;
-  bool has_gaps = false;  // not every offset is a record
+  bool has_gaps = false;  // Some offsets of the topic have no record.
   std::map<int32_t, Position> positions;
 
   // `response` matters only for a delivery. From `whole_from_us` on, the recording has every request.

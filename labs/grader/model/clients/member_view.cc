@@ -47,7 +47,8 @@ Member& member_of(Groups& groups, const Fact& fact, const std::string& group,
   return member;
 }
 
-// Every version begins with the fields of version 0. kafka-go sends only those, but calls them version 1.
+// Every version of a subscription begins with the fields of version 0. kafka-go sends only those,
+// but calls them version 1, so this decodes every subscription as version 0.
 std::optional<std::vector<std::string>> subscribed_topics(kafka::Bytes metadata) {
   std::fill_n(metadata.begin(), std::min(metadata.size(), sizeof(int16_t)), 0);
   auto subscription = kafka::decode_subscription(metadata);
@@ -116,7 +117,8 @@ void read_member_request(const Model& model, Groups& groups, const Exchange& exc
     if (response && response->error_code == 0) {
       Member& member = member_of(groups, fact, request->group_id,
                                  response->member_id.value_or(request->member_id));
-      if (request->member_epoch >= 0) {  // Java clears its subscription when it leaves
+      // Java clears its subscription when it leaves, which it does with a negative epoch.
+      if (request->member_epoch >= 0) {
         subscribe(member, request->subscribed_topic_names);
         member.pattern = request->subscribed_topic_regex.value_or(member.pattern);
       }

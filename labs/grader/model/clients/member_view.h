@@ -14,24 +14,30 @@
 namespace kraftlab {
 
 struct Member {
-  Join join;   // its latest
-  Fact heard;  // its latest request
+  Join join;   // The member's latest join.
+  Fact heard;  // The member's latest request.
   std::vector<std::string> topics;
-  std::string pattern;                       // to which it subscribed, in the consumer protocol
-  bool has_subscription = false;             // `topics` and `pattern` are known
-  std::vector<std::string> replaced_topics;  // of an earlier subscription
-  int64_t partitions = -1;                   // that it was assigned; -1: not known
+  // The pattern to which the member subscribed. Only the consumer protocol sends a pattern.
+  std::string pattern;
+  bool has_subscription = false;             // True if `topics` and `pattern` are known.
+  std::vector<std::string> replaced_topics;  // The topics of an earlier subscription.
+  // The size of `assignment`, or -1 if the assignment is not known.
+  int64_t partitions = -1;
   std::set<std::pair<std::string, int32_t>> assignment;
   int64_t assigned_us = 0;
-  std::string assignor;     // of a classic group
-  bool is_consumer = true;  // Kafka Connect, for example, divides other work
+  std::string assignor;  // Only a member of a classic group has an assignor.
+  // False if the group divides other work than partitions, as Kafka Connect does.
+  bool is_consumer = true;
   bool is_static = false;
-  int joins = 0;                // that succeeded
-  Fact last_known;              // its latest request that the coordinator took for a member's
-  std::optional<Fact> evicted;  // the first request after the coordinator had removed it
-  int64_t removed_us = 0;       // when the recording first shows that removal
+  int joins = 0;  // The number of joins that succeeded.
+  // The member's latest request before `evicted`.
+  Fact last_known;
+  // The member's first request after the coordinator had removed it.
+  std::optional<Fact> evicted;
+  // When the recording first shows that the coordinator removed the member, or 0.
+  int64_t removed_us = 0;
   std::optional<Fact> left;
-  std::string reason;  // for leaving, if the client gave one
+  std::string reason;  // The client's reason for leaving, if it gave one.
 
   // In the consumer protocol, a member that has left comes back with the same id.
   bool has_left() const { return left && left->frame > join.frame; }
@@ -50,7 +56,8 @@ const Join& latest_rebalance(const Members& members);
 
 std::map<std::string, Members> members_of(const Model& model);  // by group
 
-// When each group was last deleted; 0: the attempt failed.
+// Returns when each group was last deleted. The time is 0 if every attempt to delete the group
+// failed.
 std::map<std::string, int64_t> group_deletions(const Model& model);
 
 }  // namespace kraftlab

@@ -18,9 +18,10 @@ struct CommittedOffset : Fact {
 
 // What one client has done about one partition.
 struct Cursor {
-  std::map<uint64_t, CommittedOffset> committed;  // by frame, until a Fetch uses it
-  std::map<uint64_t, OffsetLookup> ends;          // likewise
-  std::map<uint64_t, Reading*> readings;          // by connection
+  // `committed` and `ends` hold the client's lookups by frame, until a Fetch uses them.
+  std::map<uint64_t, CommittedOffset> committed;
+  std::map<uint64_t, OffsetLookup> ends;
+  std::map<uint64_t, Reading*> readings;  // by connection
   Reading* latest = nullptr;
 };
 using Cursors = std::map<std::pair<std::string, std::pair<std::string, int32_t>>, Cursor>;
@@ -41,7 +42,7 @@ void note_committed(const Model& model, const Connections& connections, const Fa
   }
 }
 
-// Removes and returns the newest one before that frame, if it fits.
+// Removes and returns the newest entry of `pending` before `frame`, if `fits` accepts it.
 template <class T>
 std::optional<T> take_before(std::map<uint64_t, T>& pending, uint64_t frame, const auto& fits) {
   const auto later = pending.lower_bound(frame);

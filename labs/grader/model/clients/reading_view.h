@@ -11,29 +11,34 @@
 
 namespace kraftlab {
 
-// A consumer's way through one partition, from where it started. It continues after a reconnect.
+// A consumer's fetches of one partition, from the offset at which it started. A reading continues
+// after a reconnect.
 struct Reading {
-  std::string group;  // empty: it asked for no committed offset
+  std::string group;  // Empty if the consumer asked for no committed offset.
   int64_t committed = -1;
   bool is_from_end = false;
-  std::vector<Fact> start;  // the OffsetFetch and ListOffsets that chose its offset
+  // The OffsetFetch and ListOffsets requests that chose the first offset, and then the first Fetch.
+  std::vector<Fact> start;
   std::vector<const Fetch*> fetches;
-  const Fetch* answered = nullptr;  // the last one without an error
-  const Fetch* delivery = nullptr;  // the last one with records
-  int64_t lowest = INT64_MAX;       // offset that it asked for
+  const Fetch* answered = nullptr;  // The last Fetch without an error.
+  const Fetch* delivery = nullptr;  // The last Fetch that returned records.
+  int64_t lowest = INT64_MAX;       // The lowest offset that the consumer asked for.
 
   const Fetch& first() const { return *fetches.front(); }
   const Fetch& last() const { return *fetches.back(); }
 };
 
-// By topic, group and partition. Without a group, the key is a zero byte and the client id.
+// The readings by topic, group and partition. For a consumer without a group, the group's key is a
+// zero byte followed by the client id.
 using Readings =
     std::map<std::string, std::map<std::string, std::map<int32_t, std::deque<Reading>>>>;
 
-// The readings of a topic in `from_us` begin at that time.
+// If `from_us` has a time for a topic, the topic's earlier fetches are ignored.
 Readings readings_of(const Model& model, const Connections& connections,
                      const std::map<std::string, int64_t>& from_us);
 
-std::string group_looked_up(const Exchange& exchange);  // empty unless it is such a FindCoordinator
+// Returns the group whose coordinator a FindCoordinator request asks for. For any other request,
+// the result is empty.
+std::string group_looked_up(const Exchange& exchange);
 
 }  // namespace kraftlab

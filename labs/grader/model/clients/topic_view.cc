@@ -10,7 +10,8 @@ namespace {
 
 using Sightings = std::multimap<int64_t, std::pair<std::string, TopicIncarnation>>;  // by time
 
-// kraftlab's broker reports each partition that it opens. Of Apache Kafka, only Metadata tells.
+// kraftlab's broker reports each partition that it opens. With Apache Kafka, only the Metadata
+// responses show the topics.
 Sightings topic_sightings(const Model& model) {
   Sightings all;
   const auto add = [&](const std::string& name, const TopicIncarnation& seen) {
@@ -69,7 +70,8 @@ std::map<std::string, std::vector<TopicIncarnation>> topic_incarnations(const Mo
   for (const auto& [time_us, seen] : topic_sightings(model)) {
     note_sighting(topics[seen.first], seen.second);
   }
-  for (const TopicLookup& lookup : model.lookups) {  // such as Kafka's own topics
+  // Some topics, such as Kafka's own, appear only in a successful lookup.
+  for (const TopicLookup& lookup : model.lookups) {
     if (lookup.error == 0 && !topics.contains(lookup.topic)) {
       topics[lookup.topic] = {{lookup.arrived_us}};
     }

@@ -11,18 +11,21 @@
 namespace kraftlab {
 
 struct TopicIncarnation {
-  int64_t since_us = 0;  // when the recording first shows it
-  kafka::Uuid id = {};   // zero: not known
+  int64_t since_us = 0;  // When the recording first shows the topic.
+  kafka::Uuid id = {};   // Zero if the id is not known.
   int32_t partitions = 0;
-  int64_t deleted_us = INT64_MAX;  // at the latest: the request that deleted it may not be recorded
+  // The topic was deleted at this time or earlier: the recording may lack the request that deleted
+  // it.
+  int64_t deleted_us = INT64_MAX;
 
   bool exists() const { return deleted_us == INT64_MAX; }
 };
 
-// By name, and the oldest first. No list is empty.
+// Returns the incarnations of each topic name, the oldest first. No list is empty.
 std::map<std::string, std::vector<TopicIncarnation>> topic_incarnations(const Model& model);
 
-// Adds what is seen of that name at a later time. Another id means that the last topic was deleted.
+// Adds a later sighting of a topic name to its `known` incarnations. A new id means that the last
+// incarnation was deleted.
 void note_sighting(std::vector<TopicIncarnation>& known, const TopicIncarnation& seen);
 
 }  // namespace kraftlab
