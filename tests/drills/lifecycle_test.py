@@ -155,9 +155,11 @@ def test_after_a_reboot_the_learners_data_comes_back(learner: OnCall, way_back: 
 @pytest.mark.long
 def test_after_an_interrupted_start_the_learners_broker_comes_back(learner: OnCall) -> None:
     address = start_own_broker(learner)
+    # The setup calls this tool after the shop has started, and cannot end before the signal.
+    learner.replace_scripts({"kafka-reassign-partitions.sh": "touch reassigning; exec sleep infinity"})
     command = [ROOT / "lab", "drill", "start", "quito"]
     with subprocess.Popen(command, start_new_session=True, **learner.lab.options) as starting:
-        wait_until((learner.folder / "shop/checkout.pid").exists, "the shop starts", interval=0.002)
+        wait_until((learner.folder / "reassigning").exists, "the setup reassigns a partition")
         os.killpg(starting.pid, signal.SIGINT)
     assert learner("status", status=3)["state"] == "interrupted"
     assert learner("end")["layout"] == "single"

@@ -69,18 +69,23 @@ class OnCall:
     def processes(self) -> dict[int, str]:
         return processes_with(self.mark)
 
-    def use_apache_kafka(self) -> None:
-        """Its nodes replace ours. The tools stay, because each of Apache Kafka's takes seconds to start."""
+    def replace_scripts(self, commands: dict[str, str]) -> None:
+        """Each named script of the distribution runs the given shell command instead."""
         tree = self.lab.build / "kafka"
         tree.unlink()
         (tree / "bin").mkdir(parents=True)
         (tree / "libs").symlink_to(BUILD / "kafka/libs")
         for script in (BUILD / "kafka/bin").glob("*.sh"):
             (tree / "bin" / script.name).symlink_to(script)
-        for name, main in ("kafka-server-start.sh", "kafka.Kafka"), ("kafka-storage.sh", "kafka.tools.StorageTool"):
+        for name, command in commands.items():
             (tree / "bin" / name).unlink()
-            (tree / "bin" / name).write_text(f'#!/bin/sh\nexec {shlex.join(nodes.java(main))} "$@"\n')
+            (tree / "bin" / name).write_text(f"#!/bin/sh\n{command}\n")
             (tree / "bin" / name).chmod(0o755)
+
+    def use_apache_kafka(self) -> None:
+        """Its nodes replace ours. The tools stay, because each of Apache Kafka's takes seconds to start."""
+        classes = {"kafka-server-start.sh": "kafka.Kafka", "kafka-storage.sh": "kafka.tools.StorageTool"}
+        self.replace_scripts({name: f'exec {shlex.join(nodes.java(main))} "$@"' for name, main in classes.items()})
 
 
 def failed(check: View) -> set[str]:
