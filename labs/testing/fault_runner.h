@@ -50,8 +50,8 @@ class FaultRunner {
   std::optional<std::chrono::steady_clock::duration> time_limit_;
 };
 
-// Writes the results of one run's nodes into the folder KRAFTLAB_SEARCH, where FaultRunner reads
-// them.
+// Writes the cluster's recording, and a report that says whether `fault` has fired, into `folder`.
+// During --every-fault, FaultRunner names that folder in the variable KRAFTLAB_SEARCH, and reads it.
 Result<> report_to_search(const std::filesystem::path& folder, TestCluster& cluster,
                           const std::string& fault);
 

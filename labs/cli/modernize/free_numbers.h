@@ -1,4 +1,4 @@
-// Finds ports and ids that a file does not use yet. Pure.
+// Finds ports and node ids that the file being modernized does not use yet. These functions do no I/O.
 #pragma once
 
 #include <set>

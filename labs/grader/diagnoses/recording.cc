@@ -126,7 +126,8 @@ kafka::Result<Recording> read_node(const fs::path& folder, const std::set<PartNa
         window.add(std::move(entry));
         last = {*part, entries, last.parts, last.deleted_parts};
       } else if (entry.type == Type::Connection && entry.text == "CONTROLLER") {
-        // The window needs this entry again, so that it still drops the connection's requests.
+        // Requests on a controller's listener are left out. The checkpoint does not store which
+        // connections those are, so their opening entries are added again although they were read.
         window.add(std::move(entry));
       }
     };

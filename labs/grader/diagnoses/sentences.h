@@ -14,8 +14,8 @@ struct fmt::formatter<kraftlab::Bounds> : formatter<string_view> {
 
 namespace kraftlab::diagnoses {
 
-// Use exactly() for an offset, a partition, a setting, or a number that one response or the brokers
-// gave.
+// Marks a number that a sentence prints as exact, without "at least". Use it only if a gap in the
+// recording cannot change the number, as for an offset, a partition or a setting.
 inline Bounds exactly(int64_t number) {
   return {number, number};
 }

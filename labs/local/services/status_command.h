@@ -13,7 +13,7 @@ Result<int> show_status(const Places& places, const Arguments& arguments);
 std::string_view security_remark(const Places& places);
 // Prints the address of the schema registry, if one runs in that folder.
 void print_registry(const std::filesystem::path& folder);
-// Prints a remark about the cluster, if one is running.
+// If a cluster is running, prints its address, its faults and the commands that restore it.
 void mention_cluster(const Places& places);
 
 }  // namespace kraftlab

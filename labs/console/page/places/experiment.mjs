@@ -90,7 +90,7 @@ export default class ExperimentPlace {
   /** @type {import('../experiments/group_picture.mjs').Button} */
   button = (title, command, body) => h('button', { class: 'plain', onclick: () => this.execute(command, body) }, title);
 
-  // A round shows only the run that it has started.
+  // Returns the run to draw. During a guided round of the experiment, a run that the round did not start is hidden.
   /** @returns {Run | null | undefined} */
   get shownRun() {
     const { guide, run } = this;
