@@ -282,7 +282,8 @@ Result<> Cluster::await_process(int id) {
 }
 
 Result<std::vector<int>> Cluster::missing_voters(int id) {
-  std::istringstream listed(TRY(cuts()));
+  const std::string cut_list = TRY(cuts());
+  std::istringstream listed(cut_list);
   const std::set<std::string> cut_links(std::istream_iterator<std::string>(listed), {});
   std::vector<int> missing;
   size_t voters = 0;
