@@ -160,7 +160,6 @@ void diagnose_rejections(const Traffic& traffic, Diagnoses& found) {
       one.code = failure->api == ApiKey::Produce ? "write-rejected" : "request-rejected";
       one.text =
           "An injected fault caused this error. Check each request's result in your program.";
-
     } else if (one.code == "not-authorized") {
       denials.explain(*failure, one);
     } else {
