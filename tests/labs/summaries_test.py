@@ -21,6 +21,7 @@ from support.producers import Identity, batch, fields_of
 
 STEPS = 40
 NEED_A_CLUSTER = {"had no response yet", "got no response", "last seen at"}
+OF_SHARED_SUMMARIES = {"more like it", "The same is true of the other clients"}  # report.cc adds these.
 
 
 def true_report(script: Script, source: str = "broker") -> dict:
@@ -85,7 +86,7 @@ def test_the_scripted_clients_reach_each_sentence(tmp_path: Path) -> None:
         script.delete_topic(script.tool(), "refunds")
         script.flood()
         text = printed(*reports, true_report(script))
-    assert {phrase for phrase in phrases_in_the_sources() if phrase not in text} <= NEED_A_CLUSTER
+    assert {phrase for phrase in phrases_in_the_sources() | OF_SHARED_SUMMARIES if phrase not in text} <= NEED_A_CLUSTER
 
 
 @pytest.mark.parametrize("library", LIBRARIES)

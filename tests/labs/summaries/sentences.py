@@ -182,7 +182,7 @@ OF_CLIENTS: Checks = {
     r"It subscribed to the pattern `(.*)`(, which matches no topic)?": lambda s, pattern, no_match: (
         pattern == s.log.pattern and not (no_match and any(re.fullmatch(pattern, one) for one in s.truth.topics))
     ),
-    rf"Its subscription to (nothing|`.*`) replaced one to {NAMES}": lambda s, new, old: (
+    rf"Its subscription to {NAMES} replaced one to {NAMES}": lambda s, new, old: (
         (names_in(new), names_in(old)) == (s.log.subscription, s.log.replaced)
     ),
     r"Its subscription names no topic": lambda s: s.log.subscription == [],
@@ -209,7 +209,7 @@ OF_CLIENTS: Checks = {
     r"It looked up `(\w+)` at the timestamp (\d+), which is (.*)": has_looked_up_time,
     r"It sent no (Fetch|commit)": lambda s, what: not (s.log.fetched if what == "Fetch" else s.log.commits),
     rf"It committed {COUNT}(?: times)?(?:, last offset (\d+))?": has_committed,
-    rf"It sent {COUNT} records? in {COUNT} batch(?:es)?(?: over [^`]*)? to {PART}": has_sent,
+    rf"It sent {COUNT} records? in {COUNT} batch(?:es)? to {PART}": has_sent,
     r"All were acknowledged": lambda s: set(+s.log.batches[s.topic]) <= {"succeeded"},
     rf"{COUNT} (batch|record|commit)e?s? ((?:got|had|asked|belonged) .*)": has_outcome,
     r"That topic was deleted later": lambda s: s.topic.is_deleted,
@@ -224,7 +224,7 @@ OF_CLIENTS: Checks = {
     r"By then, its broker knew no leader of the controller quorum, which needs a majority": lambda s: (
         not s.truth.has_majority
     ),
-    rf"The (?:same is true of the other clients|other clients have the same counts): {NAMES}": lambda s, names: (
+    rf"The same is true of the other clients: {NAMES}": lambda s, names: (
         set(names_in(names)) <= set(s.summary["clients"])
     ),
 }
