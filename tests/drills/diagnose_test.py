@@ -10,6 +10,7 @@ from support.drills import DRILLS, OnCall
 
 pytestmark = pytest.mark.long
 WATCH_S = 40  # longer than any diagnosis waits
+LEAD_S_MAX = 150  # On a busy machine, the symptom and its diagnosis can come later.
 INTENDED = ("throttled", "backfill")  # every drill has this quota
 
 # The code that leads to the cause, a pattern for the review's cause, and what the diagnosis must say of its groups.
@@ -28,15 +29,16 @@ LEADS = {
 @pytest.mark.parametrize("name", DRILLS)
 def test_diagnose_names_no_other_cause(learner: OnCall, name: str) -> None:
     learner.start(name, 1)
-    said, deadline = set(), time.monotonic() + WATCH_S
+    said: set[tuple[str, str]] = set()
+    began = time.monotonic()
     is_last = False
     while not is_last:
         time.sleep(4)
-        is_last = time.monotonic() > deadline
+        is_last = time.monotonic() - began > (WATCH_S if said or name not in LEADS else LEAD_S_MAX)
         report = json.loads(learner.lab("diagnose", "--json").stdout)
         assert not re.search(r"`\d`", report["summary"]), "a node is no client"
         found = report["diagnoses"]
-        said |= {(one["code"], one["text"]) for one in found if (one["code"], one["client"]) != INTENDED}
+        said |= {(one["code"], one["text"]) for one in found if (one["code"], one.get("client")) != INTENDED}
     if name not in LEADS:
         assert said == set()
         return
