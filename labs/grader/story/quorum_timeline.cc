@@ -34,7 +34,8 @@ Json metadata_span_json(const MetadataSpan& span, int64_t from, int64_t to, cons
   return object;
 }
 
-Json quorum_member_json(const QuorumReplay& state, int node, const QuorumMember& member) {
+Json quorum_member_json(const QuorumReplay& state, int node, const QuorumMember& member,
+                        int64_t time_us) {
   Json object = roomy_object();
   object["id"] = node;
   object["role"] = member.role.is;
@@ -43,7 +44,8 @@ Json quorum_member_json(const QuorumReplay& state, int node, const QuorumMember&
   object["vote"] = member.role.vote;
   object["granted"] = member.role.granted;
   object["condition"] = member.condition;
-  object["recorded_us"] = member.is_log_known ? Json(member.recorded_us) : Json();
+  object["recorded_us"] =
+      member.is_log_known ? Json(std::min(member.recorded_us, time_us)) : Json();
   object["log_end"] = member.log_end;
   object["high_watermark"] = member.high_watermark;
   std::vector<int32_t> cut_from;
@@ -70,16 +72,17 @@ Json quorum_member_json(const QuorumReplay& state, int node, const QuorumMember&
   return object;
 }
 
-Json quorum_picture_json(const QuorumReplay& state) {
+// The picture shows no time after `time_us`, although a start's log is recorded after the start.
+Json quorum_picture_json(const QuorumReplay& state, int64_t time_us) {
   if (state.members().empty()) {
     return {};
   }
   Json nodes = Json::array();
   for (const auto& [node, member] : state.members()) {
-    nodes.push_back(quorum_member_json(state, node, member));
+    nodes.push_back(quorum_member_json(state, node, member, time_us));
   }
   Json object = roomy_object();
-  object["time_us"] = state.time_us();
+  object["time_us"] = time_us;
   object["voters"] = state.voters();
   object["high_watermark"] = state.high_watermark();
   object["nodes"] = std::move(nodes);
@@ -97,7 +100,7 @@ std::shared_ptr<const std::string> quorum_step_text(const QuorumStep& step,
   object["why"] = step.why.text;
   object["text_phrase"] = phrase_json(step.what);
   object["why_phrase"] = phrase_json(step.why);
-  object["picture"] = quorum_picture_json(state);
+  object["picture"] = quorum_picture_json(state, step.time_us);
   return std::make_shared<const std::string>(json_line(object));
 }
 
@@ -134,7 +137,7 @@ void QuorumTimeline::take(const kafka::evidence::Entry& entry) {
 }
 
 std::string QuorumTimeline::json(int64_t from_us) const {
-  std::string text = "{\"now\":" + json_line(quorum_picture_json(teller_.state())) + ",\"steps\":[";
+  std::string text = "{\"now\":" + json_line(quorum_picture_json(teller_.state(), teller_.state().time_us())) + ",\"steps\":[";
   for (const auto& [time_us, step] : steps_) {
     if (time_us >= from_us) {
       text.append(text.ends_with('[') ? "" : ",").append(*step);
