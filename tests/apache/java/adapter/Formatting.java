@@ -45,7 +45,7 @@ final class Formatting {
       Files.deleteIfExists(Path.of(directory, "meta.properties"));
       Files.deleteIfExists(Path.of(directory, "bootstrap.checkpoint"));
     }
-    Process tool = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process tool = Ports.start(new ProcessBuilder(command).redirectErrorStream(true));
     String output = new String(tool.getInputStream().readAllBytes());
     if (Wait.forExit(tool) != 0) {
       throw new KafkaException("kafka-storage.sh failed: " + output.strip());

@@ -33,7 +33,7 @@ final class NodeProcess {
     }
     builder.environment().put("KAFKA_OPTS", securityOptions());
     builder.environment().put("KRAFTLAB_LOG_FILE", "");
-    process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    process = Ports.start(builder.redirectErrorStream(true).redirectOutput(log.toFile()));
   }
 
   static String script(String name) {

@@ -16,6 +16,8 @@ final class Ports {
   private static final int FIRST_PRIVATE = 20_000;
   private static final int PRIVATE_COUNT = 10_000;
   private static final AtomicInteger USED = new AtomicInteger();
+  // A child process holds copies of the JVM's sockets until its start returns. A port that is released meanwhile stays in use.
+  private static final Object INHERITED_SOCKETS = new Object();
 
   private final SharedServer shared;
   private final Map<String, Integer> listeners = new ConcurrentHashMap<>();
@@ -32,12 +34,21 @@ final class Ports {
     for (Endpoint endpoint : endpoints) {
       if (!has(endpoint.listener())) {
         var address = new InetSocketAddress("localhost", endpoint.port() == 0 ? nextPrivate() : endpoint.port());
-        try (var reserved = shared.socketFactory().openServerSocket(endpoint.listener(), address, 50, -1)) {
-          listeners.put(endpoint.listener(), reserved.socket().getLocalPort());
+        synchronized (INHERITED_SOCKETS) {
+          try (var reserved = shared.socketFactory().openServerSocket(endpoint.listener(), address, 50, -1)) {
+            listeners.put(endpoint.listener(), reserved.socket().getLocalPort());
+          }
         }
       }
     }
     return of(endpoints.get(0).listener());
+  }
+
+  /** Starts a process while no port is being released. */
+  static Process start(ProcessBuilder builder) throws IOException {
+    synchronized (INHERITED_SOCKETS) {
+      return builder.start();
+    }
   }
 
   boolean has(String listener) { return listeners.containsKey(listener.toUpperCase()); }
