@@ -46,7 +46,7 @@ def follow(lab, script):
 
 def test_the_readme_takes_a_lab_and_connects_a_client(lab):
     skip_without("kcat")
-    status, output = follow(lab, script_of(ROOT / "README.md", "Take a lab"))
+    status, output = follow(lab, script_of(ROOT / "README.md", "Follow the course"))
     assert status == 1 and "topic more-cities (records: 12" in output and "→ 1. Create the topic" in output, output
     status, output = follow(lab, script_of(ROOT / "README.md", "Connect a client"))
     assert status == 0 and "hello" in output.splitlines(), output

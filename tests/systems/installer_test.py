@@ -14,6 +14,7 @@ WORKBENCH = "docker compose -f compose/workbench.yml up"
 # UNKNOWN, CONFLICTING and BROKEN are patterns of package names. UPDATE is the exit status of an update.
 STAND_INS = {
     "id": "echo 1000",
+    "python3": "",
     "sudo": 'echo "sudo $*" >>"$CALLS"; [[ -z $REFUSES ]] && exec "$@"',
     "dpkg-query": '[[ $3 != @($LACKING) ]] && echo "install ok installed"',
     "dpkg-deb": 'in=$3/usr/include/boost; mkdir -p "$in"; echo "#define BOOST_VERSION 108100" >"$in/version.hpp"',
