@@ -148,7 +148,7 @@ void print_path(const Places& places, const Path& path, const Progress& progress
   const Translation words = translation_of(places);
   const auto done = std::ranges::count_if(
       path.steps, [&](const PathStep& step) { return progress.passed(step.id); });
-  fmt::print("\n{}\n", words(msg("The path: {} of {} done. ./lab console shows it in your browser.",
+  fmt::print("\n{}\n", words(msg("The path: {} of {} done. ./lab console shows it, too.",
                                  done, path.steps.size())));
   const PathStep* next = next_step(path, progress);
   constexpr size_t title_column = 17;
