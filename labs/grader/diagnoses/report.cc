@@ -274,8 +274,7 @@ std::string report_text(const json& report, size_t columns, bool is_brief) {
     }
     if (!rest.empty()) {
       out += "\n" +
-             folded(fmt::format("The console and --json have {}: {}.",
-                                amount(exactly(std::ssize(rest)), "more " + kind),
+             folded(fmt::format("The console and --json also have summaries of {}.",
                                 distinct_names(rest)),
                     columns, 0) +
              "\n";
