@@ -139,7 +139,7 @@ Result<int> show_console(const Places& places, const Arguments&) {
     const char* place = is_cluster_running(places)  ? "/cluster"
                         : fs::exists(places.work()) ? "/course"
                                                     : "/start";
-    fmt::print("Open the labs and the cluster in your browser.\nConsole: {}\n",
+    fmt::print("Next: open the course and the cluster in your browser.\nConsole: {}\n",
                styled("1", learners_address_of(places, place)));
   } else {
     print_console(places, false, adapted(", then ./lab console"));

@@ -70,7 +70,8 @@ def shell(tree, tmp_path):
 
 def test_the_steps_that_up_prints_send_a_first_message(shell):
     up = shell(f"kraftlab up --port {nodes.free_block(2)}")
-    assert "Next: kraftlab start 01" in up
+    assert "the labs begin with kraftlab start 01" in up
+    assert up.count("Next:") == 1
     assert "(data: .lab/broker/data)" in up
     steps = [line for line in up.splitlines() if line.startswith("  ")]
     assert "Hello, Kafka\n" in shell("\n".join(steps))

@@ -47,7 +47,7 @@ constexpr std::string_view first_steps = R"(Send a first message and read it bac
   kafka-console-consumer.sh --bootstrap-server $BOOTSTRAP --topic hello \
     --from-beginning --max-messages 1
 
-Next: {} begins your first graded lab. ./lab down stops the broker.
+In a terminal, the labs begin with {}. ./lab down stops the broker.
 )";
 
 std::string data_folder(const Places& places) {
@@ -76,8 +76,7 @@ Result<> check_cluster_ports(const Places& places, uint16_t first) {
   for (const uint16_t port : {first, static_cast<uint16_t>(first + 1)}) {
     if (!find_broker(places) && is_cluster_port(places, port)) {
       return refusal(
-          fmt::format("the broker was not started, because port {} is already in use by a cluster",
-                      port),
+          fmt::format("the broker was not started, because port {} belongs to a cluster", port),
           kafka::join_with("\n     ", cluster_report(places)));
     }
   }
