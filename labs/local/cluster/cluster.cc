@@ -16,6 +16,7 @@
 #include "labs/local/os/places.h"
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
 #include "labs/local/services/broker_process.h"
 #include "labs/local/services/daemon.h"
 #include "labs/local/services/local_services.h"
@@ -60,15 +61,17 @@ std::unexpected<kafka::Error> start_failure(int node, const fs::path& log) {
 }
 
 // All nodes share the settings, but each needs its own port for metrics.
-std::string own_metrics_port(const std::string& settings, int node) {
+std::string with_own_metrics_port(const std::string& settings, int node) {
   const std::string name = "kraftlab.metrics.port";
-  int first = 0;
-  if (const auto properties = kafka::parse_properties(settings)) {  // the broker reports mistakes
-    for (const kafka::Property& property : *properties) {
-      first = property.key == name ? std::atoi(property.value.c_str()) : first;
+  std::vector<std::string> lines = split_at('\n', settings);
+  for (std::string& line : lines) {
+    const auto parsed = kafka::parse_properties(line);  // the broker reports mistakes
+    if (parsed && parsed->size() == 1 && parsed->front().key == name) {
+      const int first = kafka::parse_number<uint16_t>(kafka::trim(parsed->front().value)).value_or(0);
+      line = first > 0 ? fmt::format("{}={}", name, first + node - 1) : line;
     }
   }
-  return first > 0 && node > 1 ? fmt::format("\n{}={}\n", name, first + node - 1) : "";
+  return kafka::join_with("\n", lines);
 }
 
 }  // namespace
@@ -126,8 +129,8 @@ std::string Cluster::properties(int node) const {
   const std::string lines =
       listener_properties(listeners) + (is_broker ? "inter.broker.listener.name=INTERNAL\n" : "") +
       fmt::format("listener.security.protocol.map={0}:{0},INTERNAL:{0},CONTROLLER:{0}\n", protocol);
-  return node_properties({roles, node, lines, voters, folder_of(node) / "data"}) + plan_.settings +
-         own_metrics_port(plan_.settings, node);
+  return node_properties({roles, node, lines, voters, folder_of(node) / "data"}) +
+         with_own_metrics_port(plan_.settings, node);
 }
 
 Result<> Cluster::write_files() {
