@@ -41,6 +41,11 @@ def test_a_drill_replaces_the_learners_broker_until_it_ends(learner: OnCall) -> 
     status = learner("start", "porto", "--seed", "3")
     assert status["bootstrap"].startswith(address + ",")
     assert status["numbers"]["failing"] >= 9
+    for node in 1, 2, 3:
+        lines = (learner.folder / f"{node}/server.properties").read_text().splitlines()
+        assert [line for line in lines if "metrics.port" in line] == [
+            f"kraftlab.metrics.port={learner.port + 2 + node}"
+        ]
     assert "/drill/porto" in learner.lab("drill").stdout
     assert "mine" not in topics_at(status["bootstrap"])
     assert "--layout drill" in console_command(learner)
@@ -193,9 +198,14 @@ def test_a_seed_repeats_a_drill_that_was_started_by_its_complaint(learner: OnCal
 
 
 @pytest.mark.long
-def test_a_pass_after_giving_up_is_not_stored(learner: OnCall) -> None:
+def test_a_pass_after_giving_up_is_stored_only_in_a_new_attempt(learner: OnCall) -> None:
     learner.start("oslo", 1)
-    learner.type(learner.review("repair")[0]["commands"])
+    repair = learner.review("repair")[0]["commands"]
+    learner.type(repair)
     learner.await_pass()
     drills = learner("list")["drills"]
     assert sorted(drill["name"] for drill in drills if not drill["passed"]) == DRILLS
+    learner("start", "--again")
+    learner.type(repair)
+    learner.await_pass()
+    assert [drill["name"] for drill in learner("list")["drills"] if drill["passed"]] == ["oslo"]

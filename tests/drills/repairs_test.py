@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from support.drills import DRILLS, OnCall, failed, on_call
+from support.drills import DRILLS, OnCall, View, failed, on_call
+from support.folders import ROOT
 
 IN_CI = [("porto", 1), ("lima", 2)]
 CASES = [
@@ -46,19 +47,21 @@ def assert_symptom(learner: OnCall) -> None:
     learner.check_until(lambda check: check["verdict"] == "not-yet" and bool(failed(check) & symptoms))
 
 
-def repair(learner: OnCall) -> None:
+def repair(learner: OnCall) -> View:
     [section] = learner.review("repair")
     learner.type(section["commands"])
-    learner.await_pass()
+    return learner.await_pass()
 
 
 @pytest.mark.parametrize(("name", "drill_seed"), CASES)
 def test_doing_nothing_is_not_yet_and_the_repair_passes(learner: OnCall, name: str, drill_seed: int) -> None:
     status = learner.start(name, drill_seed)
+    assert status["numbers"]["confirmed"] == status["numbers"]["shipped"] + status["numbers"]["waiting"]
     assert_symptom(learner)
     [evidence] = learner.review("evidence")
     assert learner.type(evidence["commands"]).strip()
-    repair(learner)
+    passed = repair(learner)
+    assert SYMPTOMS[status["complaint"]] & {finding["code"] for finding in passed["findings"]}
 
     review = str(learner("review"))
     assert not re.findall(r"\{\w+\}", review + str(status))
@@ -67,6 +70,24 @@ def test_doing_nothing_is_not_yet_and_the_repair_passes(learner: OnCall, name: s
         with urllib.request.urlopen(url) as response:
             metrics += response.read().decode()
     assert [metric for metric in re.findall(r"`(kafka_\w+)`", review) if metric not in metrics] == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("drill_seed", [1, 2])
+def test_the_notes_lead_to_the_quota_of_hanoi(learner: OnCall, drill_seed: int) -> None:
+    learner.start("hanoi", drill_seed)
+    for note in "troubleshooting", "quotas":
+        options = re.findall(r"`(--entity-type .*?)`", (ROOT / f"notes/{note}.md").read_text())
+        commands = [f"kafka-configs.sh --bootstrap-server $BOOTSTRAP --describe {option}" for option in options]
+        assert "producer_byte_rate" in learner.type(commands), note
+
+
+@pytest.mark.long
+def test_the_history_begins_after_the_setup(learner: OnCall) -> None:
+    first = learner.start("perth", 1)["history"][0]
+    assert (first["failing"], first["waiting"]) == (0, 0)
+    opened_s = int((learner.folder / "shop/open").read_text()) / 1000
+    assert learner("status")["history"][0]["ago_s"] <= time.time() - opened_s
 
 
 @pytest.mark.long

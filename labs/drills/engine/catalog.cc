@@ -108,8 +108,10 @@ class DrillReader {
                               .measure = text(guard["measure"]),
                               .min = limit("min", INT64_MIN),
                               .max = limit("max", INT64_MAX),
-                              .is_harm = guard["harm"].value_or(false)});
+                              .is_harm = guard["harm"].value_or(false),
+                              .reports_success = is_translated(guard["ok"])});
       drill.violations[text(guard["code"])] = text(guard);
+      drill.successes[text(guard["code"])] = text(guard["ok"]);
     }
   }
 

@@ -58,6 +58,7 @@ struct Drill {
   std::vector<std::string> setup;  // setup.h lists the steps
   std::vector<Guard> guards;
   std::map<std::string, std::string> violations;  // the text of a finding, by the guard's code
+  std::map<std::string, std::string> successes;   // the text of a guard that holds, by its code
 };
 
 // `known` has the variables that do not follow from the seed: the paths, and what the setup found.

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <set>
 
@@ -15,8 +16,8 @@
 namespace kraftlab::drills {
 namespace {
 
-constexpr int64_t history_s = 600;
-constexpr int64_t history_step_s = 10;
+constexpr int64_t history_ms = 600'000;
+constexpr int64_t history_step_ms = 10'000;
 
 std::string state_name(State state) {
   constexpr std::array names = {"ok", "not-yet", "harmed"};
@@ -55,17 +56,19 @@ void add_numbers(const Attempt& attempt, Json& view) {
   const auto [confirmed, failing, shipped, waiting] = ledger.numbers_at(now_ms, opened_ms);
   view["numbers"] = {
       {"confirmed", confirmed}, {"failing", failing}, {"shipped", shipped}, {"waiting", waiting}};
-  const auto first = ledger.orders.find(first_order_number);
-  const int64_t first_ms =
-      first == ledger.orders.end() ? now_ms : first->second.placed_ms.value_or(now_ms);
-  view["history"] = Json::array();
-  for (int64_t ago_s = history_s; ago_s >= 0; ago_s -= history_step_s) {
-    if (now_ms - (ago_s - history_step_s) * 1000 > first_ms) {
-      const ShopNumbers then = ledger.numbers_at(now_ms - ago_s * 1000, opened_ms);
-      view["history"].push_back(
-          {{"ago_s", ago_s}, {"failing", then.failing}, {"waiting", then.waiting}});
-    }
+  const auto add_sample = [&](int64_t at_ms) {
+    const ShopNumbers then = ledger.numbers_at(at_ms, opened_ms);
+    view["history"].push_back(
+        {{"ago_s", (now_ms - at_ms) / 1000}, {"failing", then.failing}, {"waiting", then.waiting}});
+  };
+  // The history leaves out the setup, whose bursts of orders would look like a symptom. Its samples
+  // have fixed times, so that the past does not change from one status to the next.
+  const int64_t skipped = std::max<int64_t>(0, now_ms - history_ms - opened_ms) / history_step_ms;
+  for (int64_t at_ms = opened_ms + skipped * history_step_ms; at_ms < now_ms;
+       at_ms += history_step_ms) {
+    add_sample(at_ms);
   }
+  add_sample(now_ms);
 }
 
 std::string finding_text(const Attempt& attempt, const Finding& finding, const Texts& texts) {
@@ -74,8 +77,10 @@ std::string finding_text(const Attempt& attempt, const Finding& finding, const T
   if (finding.is_unread) {
     return texts("findings.unread");
   }
-  if (attempt.drill.violations.contains(finding.code)) {
-    return expanded(attempt.drill.violations.at(finding.code), numbers);
+  const auto& of_guards =
+      finding.state == State::Ok ? attempt.drill.successes : attempt.drill.violations;
+  if (of_guards.contains(finding.code)) {
+    return expanded(of_guards.at(finding.code), numbers);
   }
   return texts(fmt::format("findings.{}.{}", finding.code, state_name(finding.state)), numbers);
 }

@@ -87,7 +87,7 @@ ShopNumbers Ledger::numbers_at(int64_t at_ms, int64_t opened_ms) const {
     ++numbers.confirmed;
     if (!order.shipped_ms.empty() && order.shipped_ms.front() <= at_ms) {
       ++numbers.shipped;
-    } else if (order.confirmation->at_ms < late_ms) {
+    } else {
       ++numbers.waiting;
     }
   }

@@ -40,7 +40,7 @@ struct ShopNumbers {
   int64_t confirmed = 0;
   int64_t failing = 0;  // placed, late, and not confirmed
   int64_t shipped = 0;
-  int64_t waiting = 0;  // confirmed, late, and not shipped
+  int64_t waiting = 0;  // confirmed, and not shipped
 };
 
 struct Ledger {

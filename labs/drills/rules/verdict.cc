@@ -41,7 +41,7 @@ Finding count_orders(const Facts& facts, std::string code, State state, Matches 
   return finding;
 }
 
-std::vector<Finding> judge_flow(const Facts& facts, const std::set<int64_t>& lost) {
+std::vector<Finding> judge_flow(const Facts& facts) {
   Finding confirmed =
       count_orders(facts, "confirmed", State::NotYet, [&](int64_t number, const auto& order) {
         return number <= facts.last_probe && order.placed_ms && !order.confirmation;
@@ -51,8 +51,7 @@ std::vector<Finding> judge_flow(const Facts& facts, const std::set<int64_t>& los
   }
   return {confirmed,
           count_orders(facts, "shipped", State::NotYet, [&](int64_t number, const auto& order) {
-            return number <= facts.last_probe && order.confirmation && order.shipped_ms.empty() &&
-                   !lost.contains(number);
+            return number <= facts.last_probe && order.confirmation && order.shipped_ms.empty();
           })};
 }
 
@@ -70,7 +69,7 @@ Finding judge_guard(const Facts& facts, const Guard& guard) {
 
 DrillVerdict judge_repair(const Facts& facts, const std::vector<Guard>& guards) {
   const std::set<int64_t> lost = lost_orders(facts);
-  std::vector<Finding> findings = judge_flow(facts, lost);
+  std::vector<Finding> findings = judge_flow(facts);
   const bool flows = std::ranges::all_of(
       findings, [](const Finding& finding) { return finding.state == State::Ok; });
   findings.push_back(count_orders(facts, "lost", State::Harmed, [&](int64_t number, const auto&) {
@@ -90,12 +89,17 @@ DrillVerdict judge_repair(const Facts& facts, const std::vector<Guard>& guards) 
     others.push_back({.code = "lost", .state = State::NotYet, .is_unread = true});
   }
   for (const Guard& guard : guards) {
-    others.push_back(judge_guard(facts, guard));
+    const Finding finding = judge_guard(facts, guard);
+    (finding.state == State::Ok && guard.reports_success ? findings : others).push_back(finding);
   }
   std::ranges::copy_if(others, std::back_inserter(findings), [&](const Finding& finding) {
     return finding.state == State::Harmed || (flows && finding.state == State::NotYet);
   });
-  return {std::ranges::max(findings, {}, &Finding::state).state, findings};
+  const State state = std::ranges::max(findings, {}, &Finding::state).state;
+  if (state == State::Harmed) {
+    std::erase_if(findings, [](const Finding& finding) { return finding.state != State::Harmed; });
+  }
+  return {state, findings};
 }
 
 }  // namespace kraftlab::drills

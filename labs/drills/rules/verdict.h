@@ -23,7 +23,8 @@ struct Guard {
   std::string measure;  // engine/facts.h lists the measures
   int64_t min = INT64_MIN;
   int64_t max = INT64_MAX;
-  bool is_harm = false;  // no repair can undo a violation
+  bool is_harm = false;          // no repair can undo a violation
+  bool reports_success = false;  // the verdict also has a finding if the guard holds
 };
 
 // The topic `orders`, as it was read after the ledger.
@@ -57,7 +58,7 @@ struct DrillVerdict {
 };
 
 // While orders do not flow, the findings leave out the guards that can still be met. Their texts
-// could give the cause away.
+// could give the cause away. After harm, the findings name only the harm.
 [[nodiscard]] DrillVerdict judge_repair(const Facts& facts, const std::vector<Guard>& guards);
 
 }  // namespace kraftlab::drills

@@ -153,11 +153,20 @@ TEST_F(DrillVerdictTest, AGuardHoldsWithinItsLimits) {
   }
 }
 
-TEST_F(DrillVerdictTest, OnlyHarmIsNamedWhileOrdersDoNotFlow) {
+TEST_F(DrillVerdictTest, AGuardIsNotNamedWhileOrdersDoNotFlow) {
+  guards = {{.code = "copies", .measure = "minimum", .max = 2}};
+  facts.measures = {{"minimum", 3}};
+  EXPECT_EQ(judged(), "not yet shipped=3");
+}
+
+TEST_F(DrillVerdictTest, AHarmedVerdictNamesOnlyTheHarm) {
   guards = {{.code = "copies", .measure = "minimum", .max = 2},
             {.code = "audit", .measure = "lost audit", .max = 0, .is_harm = true}};
   facts.measures = {{"minimum", 3}, {"lost audit", 7}};
-  EXPECT_EQ(judged(), "harmed shipped=3 audit=7");
+  EXPECT_EQ(judged(), "harmed audit=7");
+  ship_all();
+  EXPECT_EQ(judged(), "harmed audit=7");
+  EXPECT_EQ(judge_repair(facts, guards).findings.size(), 1U);
 }
 
 TEST(DrillLedger, AnUnfinishedLineIsSkipped) {
@@ -165,7 +174,7 @@ TEST(DrillLedger, AnUnfinishedLineIsSkipped) {
   EXPECT_EQ(Ledger::parse("", "").last_placed(), 1000);
 }
 
-TEST(DrillLedger, AnOrderCountsAsLateAfterASecond) {
+TEST(DrillLedger, AnOrderFailsAfterASecondAndWaitsUntilItIsShipped) {
   const Ledger ledger =
       Ledger::parse("placed 1001 0\nconfirmed 1001 2000 0 0 -1 0\n", "shipped 1001 4000 0 0\n");
   const auto at = [&](int64_t ms) {
@@ -176,8 +185,7 @@ TEST(DrillLedger, AnOrderCountsAsLateAfterASecond) {
   EXPECT_EQ(at(500), (Numbers{0, 0, 0, 0}));
   EXPECT_EQ(ledger.numbers_at(500, /*opened_ms=*/100).failing, 1);
   EXPECT_EQ(at(1500), (Numbers{0, 1, 0, 0}));
-  EXPECT_EQ(at(2500), (Numbers{1, 0, 0, 0}));
-  EXPECT_EQ(at(3500), (Numbers{1, 0, 0, 1}));
+  EXPECT_EQ(at(2500), (Numbers{1, 0, 0, 1}));
   EXPECT_EQ(at(4000), (Numbers{1, 0, 1, 0}));
 }
 
