@@ -1,8 +1,10 @@
 """A topic's configuration, its partitions and its binary records, on the real console and broker."""
 
+from collections.abc import Callable
+
 import pytest
 from confluent_kafka import Producer
-from playwright.sync_api import expect
+from playwright.sync_api import Page, expect
 from real_console import RealConsole
 
 from support import nodes
@@ -61,7 +63,7 @@ def test_refusal_is_shown_with_the_next_step_and_keeps_what_was_typed(console, n
     page = new_page()
     page.goto(topic(console, "refusing", **{"retention.ms": "60000"}) + "/config")
     expect(setting(page, "retention.ms")).to_contain_text(
-        "60000 (1 minute)this topic168 (7 days)built inlog.retention.hours"
+        "60000 (1 minute)this topic604800000 (7 days)built inlog.retention.hours=168"
     )
     page.get_by_role("button", name="Edit retention.ms", exact=True).click()
     field = page.get_by_label("Value of retention.ms")
@@ -73,6 +75,28 @@ def test_refusal_is_shown_with_the_next_step_and_keeps_what_was_typed(console, n
     expect(field).to_have_value(MARKUP)
     field.press("Escape")
     expect(page.get_by_role("alert")).to_have_count(0)
+
+
+def test_the_editor_says_what_a_typed_value_means_before_it_is_saved(
+    console: RealConsole, new_page: Callable[..., Page]
+) -> None:
+    page = new_page()
+    page.goto(topic(console, "previewed") + "/config")
+    for name, typed, meaning in [
+        ("retention.ms", "240", "in milliseconds: less than a second"),
+        ("retention.ms", "864000000", "in milliseconds: 10 days"),
+        ("retention.ms", "100000000", "in milliseconds: ≈ 28 hours"),
+        ("retention.ms", "-1", "in milliseconds: no limit"),
+        ("retention.ms", "10d", "in milliseconds"),
+        ("retention.bytes", "8", "in bytes"),
+        ("retention.bytes", "8000000", "in bytes: 8.0 MB"),
+    ]:
+        page.get_by_role("button", name=f"Edit {name}", exact=True).click()
+        page.get_by_label(f"Value of {name}").fill(typed)
+        expect(page.locator("output")).to_have_text(meaning)
+        page.keyboard.press("Escape")
+    page.get_by_role("button", name="Edit segment.ms", exact=True).click()
+    expect(page.locator("output")).to_have_text("in milliseconds: 7 days")
 
 
 def test_partitions_are_added_after_a_warning_about_keys(console, new_page):

@@ -2,7 +2,7 @@
 // leader, so a topic without one can be changed too.
 import { get, path, send } from '../api.mjs';
 import { plural, t } from '../labels.mjs';
-import { sourceOf, valueView, withoutTags } from '../parts/setting_value.mjs';
+import { inUnitOf, sourceOf, unitAndMeaning, valueView, withoutTags } from '../parts/setting_value.mjs';
 import { topicTabs } from '../parts/topic_tabs.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
@@ -34,6 +34,8 @@ export default class TopicConfigPlace {
   // `editing`, `focus` and `refused.where` each hold a setting's name, 'partitions', or nothing.
   editing = '';
   focus = '';
+  /** @type {string | undefined} The editor's text, once the user has changed it. */
+  typed;
   /** @type {{ where: string, error: ApiError } | null} */
   refused = null;
   done = '';
@@ -99,7 +101,7 @@ export default class TopicConfigPlace {
 
   /** @param {string} where */
   edit(where) {
-    this.set({ editing: where, focus: where, refused: null, done: '' });
+    this.set({ editing: where, focus: where, typed: undefined, refused: null, done: '' });
   }
 
   cancel() {
@@ -283,7 +285,11 @@ export default class TopicConfigPlace {
     const { name, source, default: fallback, about } = setting;
     const isOwn = source === 'topic';
     /** @param {Value} of */
-    const origin = (of) => [sourceOf(of.source), of.name !== name && h('div', null, h('code', null, of.name))];
+    const origin = (of) => [
+      sourceOf(of.source),
+      of.name !== name &&
+        h('div', null, h('code', null, of.name, inUnitOf(name, of).value !== of.value && `=${of.value}`)),
+    ];
     return h(
       'tr',
       { key: name, class: isOwn ? 'own' : '' },
@@ -300,7 +306,7 @@ export default class TopicConfigPlace {
         !isOwn
           ? h('span', { class: 'soft' }, t('the same'))
           : fallback
-            ? [valueView(fallback), h('div', { class: 'soft' }, origin(fallback))]
+            ? [valueView(inUnitOf(name, fallback)), h('div', { class: 'soft' }, origin(fallback))]
             : h('span', { class: 'soft' }, t('not reported')),
       ),
       this.canChange && h('td', null, !setting.read_only && this.buttons(name, isOwn)),
@@ -335,6 +341,7 @@ export default class TopicConfigPlace {
   /** @param {Setting} setting */
   editor({ name, value, about }) {
     const error = this.refused?.where === name && this.refused.error;
+    const meaning = unitAndMeaning(name, this.typed ?? value ?? '');
     /** @param {string} wanted */
     const save = (wanted) =>
       this.change(
@@ -360,11 +367,13 @@ export default class TopicConfigPlace {
                 name: 'wanted',
                 'aria-label': t('Value of {}', name),
                 autocomplete: 'off',
+                oninput: (/** @type {{ target: HTMLInputElement }} */ { target }) => this.set({ typed: target.value }),
                 drawn: this.focused(name, (input) => {
                   input.value = value ?? '';
                   input.select();
                 }),
               }),
+              meaning && h('output', null, meaning),
               h('button', { class: 'plain strong' }, t('Save')),
             ),
           ],
