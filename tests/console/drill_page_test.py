@@ -7,6 +7,7 @@ import pytest
 from drill_steps import button
 from fake_console import FakeConsole
 from playwright.sync_api import expect
+from topics import Topic
 
 Json = dict[str, Any]
 
@@ -28,6 +29,8 @@ RUNNING: Json = {
     "ticket": f"Customers wait for `orders[2]`. {MARKUP}",
     "task": "Ship every order once.",
     "rules": ["See [the ISR](notes/isr.md), [lab 21](labs/21_dead_letters/README.md) and [this](javascript:x)."],
+    "ends_course": False,
+    "folder": ".lab/drill",
     "metrics": ["http://127.0.0.1:9592/metrics"],
     "commands": ['eval "$(./lab env)"'],
     "numbers": {"confirmed": 1240, "failing": 0, "shipped": 854, "waiting": 386},
@@ -115,6 +118,34 @@ def test_harm_is_explained_and_leads_to_a_new_start(console: FakeConsole, status
     expect(button(page, "Check")).to_be_visible()
     expect(page.get_by_role("region", name="Review")).to_have_count(0)
     assert posted(console)[-1] == ("/api/drill/start", {"again": True})
+
+
+def test_a_pass_beside_the_course_leads_to_the_other_drills(console: FakeConsole, status: Json) -> None:
+    status["last_check"] = {"verdict": "passed", "headline": "Passed", "findings": [], "advice": ""}
+    console.open("/drill")
+    expect(console.page.locator(".plain.strong")).to_have_attribute("href", "/drills")
+
+
+@pytest.mark.usefixtures("status")
+def test_errors_stand_out_in_a_log(console: FakeConsole) -> None:
+    lines = ["[08:00] INFO Shipped order 1001", "[08:01] ERROR Cannot write"]
+    console.answers["/api/drill/services/shipping/logs"] = {"lines": lines}
+    console.open("/drill")
+    button(console.page, "Logs").click()
+    expect(console.page.locator(".service-log .bad")).to_have_text(lines[1:])
+
+
+@pytest.mark.parametrize("is_drill", [False, True])
+def test_a_topic_has_no_diagnosis_and_no_link_to_requests_during_a_drill(console: FakeConsole, is_drill: bool) -> None:
+    console.answers["/api/console"] |= {"drill": is_drill, "live": not is_drill}
+    console.answers["/api/diagnoses"] |= {"drill": is_drill}
+    producers = [{"producer_id": 3, "partition": 0, "transaction_start": 0}]
+    Topic("orders", [[("ann", "teapot")]], producers=producers).serve(console)
+    console.open("/t/orders")
+    page = console.page
+    expect(page.get_by_role("cell", name="teapot")).to_be_visible()
+    expect(page.get_by_text("has an open transaction")).to_have_count(0 if is_drill else 1)
+    expect(page.get_by_role("link", name="Produce")).to_have_count(0 if is_drill else 1)
 
 
 def test_a_typed_setting_survives_updates_and_only_it_is_saved(console: FakeConsole, status: Json) -> None:

@@ -133,5 +133,7 @@ const logView = ({ content }) =>
   h(
     'pre',
     { key: 'log', class: 'service-log', lang: 'en', tabindex: 0, drawn: followEnd },
-    content?.lines?.join('\n') || t('The log is empty.'),
+    content?.lines?.length
+      ? content.lines.map((line) => h('span', { class: /\b(ERROR|WARN)\b/.test(line) ? 'bad' : '' }, `${line}\n`))
+      : t('The log is empty.'),
   );

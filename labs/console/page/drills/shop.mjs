@@ -38,7 +38,7 @@ function chart(history) {
       class: series,
       points: history.map((sample) => `${span_s - sample.ago_s},${most - sample[series]}`).join(' '),
     });
-  const caption = t('The last {} min, from 0 to {} orders', Math.round(span_s / 60), number(most));
+  const caption = t('The last {} min, on a scale of 0 to {} orders', Math.round(span_s / 60), number(most));
   return h(
     'figure',
     null,

@@ -29,6 +29,8 @@
  * @property {string} ticket
  * @property {string} task
  * @property {string[]} rules
+ * @property {boolean} ends_course
+ * @property {string} folder
  * @property {string[]} metrics
  * @property {string[]} commands
  * @property {{ confirmed: number, failing: number, shipped: number, waiting: number }} numbers

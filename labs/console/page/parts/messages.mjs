@@ -34,7 +34,8 @@ export function messages(place) {
   const hasKeys = records.some((record) => record.key !== null);
   const hasSeveral = topic.partitions.length > 1 && place.partition === undefined;
   const columns = [...(hasSeveral ? [[t('Partition'), 'n']] : []), [t('Offset'), 'n'], [t('Time'), ''],
-                   ...(hasKeys ? [[t('Key'), 'key']] : []), [t('Value'), 'wide'], [t('Written by'), '']];
+                   ...(hasKeys ? [[t('Key'), 'key']] : []), [t('Value'), 'wide'],
+                   ...(place.app.console.live ? [[t('Written by'), '']] : [])];
   return h('table', { class: 'messages' },
     h('thead', null, h('tr', null, columns.map(([name, kind]) =>
       h('th', { class: kind, scope: 'col' }, name)))),
@@ -58,8 +59,9 @@ function row(place, record, { hasKeys, hasSeveral, isOpen }) {
     h('td', { class: 'soft', title: day(time) }, clock(time)),
     hasKeys && h('td', { class: 'key' }, keyCell(inView(record.key, format), format)),
     h('td', { class: 'wide' }, value(inView(record.value, format), format), tags(place, record)),
-    h('td', null, h('a', { href: `/#w=${encodeURIComponent(place.name)}/${idOf(record)}`,
-                           title: t('The request that wrote this record') }, 'Produce')));
+    place.app.console.live &&
+      h('td', null, h('a', { href: `/#w=${encodeURIComponent(place.name)}/${idOf(record)}`,
+                             title: t('The request that wrote this record') }, 'Produce')));
 }
 
 function value(preview, format) {

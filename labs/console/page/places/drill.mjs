@@ -134,7 +134,7 @@ export default class DrillPlace {
       h(
         'p',
         { class: 'drill-actions' },
-        drill?.passed && onwardFrom(`drill-${drill.name}`),
+        drill?.passed && drill.ends_course && onwardFrom(`drill-${drill.name}`),
         this.button(start, 'start', { look: drill?.passed ? 'plain' : 'plain strong', body }),
         h('a', { href: method_note }, t('How to find a cause')),
         all,
@@ -200,9 +200,12 @@ export default class DrillPlace {
   }
 
   /** @param {Status} status */
-  actions({ name, hints, hints_total: total, last_check: check, review_open: isReviewOpen }) {
+  actions({ name, ends_course: endsCourse, hints, hints_total: total, last_check: check, review_open: isReviewOpen }) {
     const verdict = check?.verdict;
-    if (verdict === 'passed') return [onwardFrom(`drill-${name}`), this.button(t('End the drill'), 'end')];
+    if (verdict === 'passed') {
+      const toList = h('a', { key: 'list', class: 'plain strong', href: '/drills' }, t('All drills'));
+      return [endsCourse ? onwardFrom(`drill-${name}`) : toList, this.button(t('End the drill'), 'end')];
+    }
     const isHarmed = verdict === 'harmed';
     const askForReview = () => {
       this.hasAskedForReview = true;
@@ -229,7 +232,7 @@ export default class DrillPlace {
 }
 
 /** @type {(status: Status) => unknown} */
-function toolsView({ commands, metrics }) {
+function toolsView({ commands, folder, metrics }) {
   const links = [
     ['/cluster', t('Cluster')],
     ['/t', t('Topics')],
@@ -247,6 +250,11 @@ function toolsView({ commands, metrics }) {
     ),
     h('p', { class: 'soft' }, t("In a terminal, Kafka's own tools work, too:")),
     copyable(commands.join('\n')),
+    h(
+      'p',
+      { class: 'soft' },
+      withCode(t('Each node has its `server.properties` and its `server.log` in a directory under `{}`.', folder)),
+    ),
     h(
       'p',
       { class: 'soft' },

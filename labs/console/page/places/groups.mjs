@@ -77,7 +77,8 @@ export default class GroupsPlace {
     const { groups } = this.answer;
     return h('main', { class: 'list-place' },
       h('h1', null, t('Groups'), h('small', null, `${groups.length}`),
-        h('a', { class: 'plain aside', href: '/experiment' }, t('Experiment: how does a group share the work?'))),
+        !this.app.console.drill &&
+          h('a', { class: 'plain aside', href: '/experiment' }, t('Experiment: how does a group share the work?'))),
       groups.length === 0
         ? h('p', { class: 'soft' }, withCode(t('No groups yet. A consumer with a `group.id` creates one.')))
         : this.list.view(t('Groups'), columns(), groups, (group) => [

@@ -130,7 +130,7 @@ export default class TopicPlace {
       logPicture(this.live.log ?? topic,
                  { cellWidth: 88, chosen: this.partition, link: (partition) => this.link({ partition }) }),
       this.chart.view(),
-      this.transactions(topic),
+      !this.app.console.drill && this.transactions(topic),
       this.tools(),
       this.reader.records && this.table());
   }

@@ -2,7 +2,7 @@
 // back holds the page still at that moment, /#t1797517004212772, while the recording goes on behind it.
 import { ApiError } from '../api.mjs';
 import { Follower } from '../follower.mjs';
-import { plural, t } from '../labels.mjs';
+import { plural, t, withCode } from '../labels.mjs';
 import { placeOf } from '../model/messages.mjs';
 import { Player, recordingView, timeInHash } from '../player.mjs';
 import { LiveTimeline } from '../quorum/live_timeline.mjs';
@@ -13,8 +13,8 @@ const rest_ms_max = 500;
 
 // The other pages ask the brokers themselves.
 const nothingRecorded = ({ labs, drill }) => h('main', { class: 'welcome' },
-  h('h1', null, t('Nothing is recorded here')),
-  drill ? h('p', null, t('The Wire page is off during a drill, because a real cluster keeps no such recording.'), ' ',
+  h('h1', null, drill ? t('The Wire page is off during a drill') : t('Nothing is recorded here')),
+  drill ? h('p', null, withCode(t('At work, you would have no recording of the requests. The nodes still keep one, so `./lab diagnose` can give you a last hint.')), ' ',
     h('a', { href: '/drill' }, t('Back to the drill'))) : h('p', null, 'This page shows what clients and brokers say to each other. ',
     labs === false ? "It needs a broker's live recording, which the console's option --live names." : [h('code', null, './lab up'),
     ' starts a broker that records it. For any other Kafka, ',
