@@ -137,7 +137,9 @@ void QuorumTimeline::take(const kafka::evidence::Entry& entry) {
 }
 
 std::string QuorumTimeline::json(int64_t from_us) const {
-  std::string text = "{\"now\":" + json_line(quorum_picture_json(teller_.state(), teller_.state().time_us())) + ",\"steps\":[";
+  std::string text =
+      "{\"now\":" + json_line(quorum_picture_json(teller_.state(), teller_.state().time_us())) +
+      ",\"steps\":[";
   for (const auto& [time_us, step] : steps_) {
     if (time_us >= from_us) {
       text.append(text.ends_with('[') ? "" : ",").append(*step);
