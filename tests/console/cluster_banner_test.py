@@ -147,3 +147,21 @@ def test_the_way_back_from_a_half_dead_cluster_and_a_restart_keep_the_editor(
         expect(banner).to_have_count(0)
     finally:
         lab("down")
+
+
+@pytest.mark.parametrize(
+    ("path", "claim"), [("/t", "No topics yet"), ("/groups", "No groups yet"), ("/cluster", "No topics yet")]
+)
+def test_a_list_is_called_empty_only_while_the_whole_cluster_responds(
+    console: FakeConsole, path: str, claim: str
+) -> None:
+    console.answers["/api/groups"] = {"groups": []}
+    show(console, OF_LAB, HALF_DEAD, path)
+    main = console.page.get_by_role("main")
+    expect(main).to_contain_text("This list is unknown")
+    console.answers["/api/cluster"] = HEALTHY
+    expect(main).to_contain_text(claim)
+    asked = {"/t": "/api/topics", "/groups": "/api/groups", "/cluster": "/api/customers"}[path]
+    console.missing.add(asked)
+    del console.answers[asked]
+    expect(main).to_contain_text("This list is unknown")

@@ -148,6 +148,12 @@ class App {
   // Until the first answer is there; what went wrong is said at the head of the page.
   waiting(text) { return this.error ? undefined : h('p', { class: 'empty' }, text); }
 
+  // Replaces a page's claim that a list is empty, if the list may be out of date. A node that is cut off
+  // still responds, with what it knew before.
+  get doubt() {
+    return this.failed || this.banner.outage ? t('This list is unknown until the whole cluster responds.') : undefined;
+  }
+
   // Runs something that asks the server, and says what went wrong: until the next order, or, for what
   // is `repeated`, until that works again.
   async try(work, repeated = null) {

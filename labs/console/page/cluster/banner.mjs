@@ -68,6 +68,13 @@ export class ClusterBanner {
     return !drill && (cluster || labs === false);
   }
 
+  get outage() {
+    const { state } = this;
+    return this.isWatching && state.isLoaded
+      ? outageOf(state.nodes, state.cluster, state.failure?.status === 503)
+      : undefined;
+  }
+
   async follow() {
     if (this.isWatching) await this.look();
     setTimeout(() => this.followLater(), every_ms);
@@ -141,7 +148,7 @@ export class ClusterBanner {
     const guide = app.place?.guide;
     if (!this.isWatching || !state.isLoaded || (guide?.isRunning && guide.script.layout)) return undefined;
     const { nodes } = state;
-    const outage = outageOf(nodes, state.cluster, state.failure?.status === 503);
+    const { outage } = this;
     const isCompose = app.console.labs === false;
     const hasWayBack = !isCompose || nodes.length > 1;
     if (!outage && !(hasWayBack && (!isCompose || localStorage.getItem(had_one_broker)))) return undefined;

@@ -176,7 +176,7 @@ export function healthOf({ cluster_id: id, partitions }, nodes, hasInternal) {
     hidden > 0 && t('{} without a leader', plural('{} internal partition', '{} internal partitions', hidden)),
   ].filter(Boolean);
   if (troubles.length > 0) return { isBad: true, text: `! ${troubles.join(', ')}` };
-  if (all === 0) return { text: t('no partitions yet') };
+  if (all === 0) return { text: t('no known partitions') };
   // The ISR shrinks only some time after a failure.
   const apart = nodes.filter((node) => node.is !== 'up' && node.partitions > 0).map((node) => node.id);
   if (apart.length === 0) return { text: t('✓ {}, all in sync', partitionsOf(all)) };

@@ -133,7 +133,7 @@ class ClusterPlace {
     const from = Number(this.query.get('from') ?? 0);
     if (matching === 0) {
       return this.cluster.cluster_id && h('p', { class: 'soft pages' }, all > internal ? t('No partition matches.')
-        : h('span', null, t('No topics yet. Create one on the'), ' ', h('a', { href: '/t' }, t('Topics page')), '.'));
+        : this.app.doubt ?? h('span', null, t('No topics yet. Create one on the'), ' ', h('a', { href: '/t' }, t('Topics page')), '.'));
     }
     const page = (title, to, exists) =>
       h('button', { class: 'plain', disabled: !exists, onclick: () => this.choose({ from: to }) }, title);

@@ -80,7 +80,7 @@ export default class GroupsPlace {
         !this.app.console.drill &&
           h('a', { class: 'plain aside', href: '/experiment' }, t('Experiment: how does a group share the work?'))),
       groups.length === 0
-        ? h('p', { class: 'soft' }, withCode(t('No groups yet. A consumer with a `group.id` creates one.')))
+        ? h('p', { class: 'soft' }, this.app.doubt ?? withCode(t('No groups yet. A consumer with a `group.id` creates one.')))
         : this.list.view(t('Groups'), columns(), groups, (group) => [
           h('a', { href: path('groups', group.id) }, group.id),
           h('span', { title: states()[group.state] ?? '' }, group.state), group.protocol,

@@ -73,12 +73,12 @@ export default class TopicsPlace {
     if (!this.topics) return this.app.waiting(t('Loading the topics …'));
     const shown = this.shown();
     return h('main', { class: 'list-place' },
-      h('h1', null, this.title, h('small', null,
+      h('h1', null, this.title, this.topics.length > 0 && h('small', null,
         this.wanted ? t('{} of {}', shown.length, this.topics.length) : `${shown.length}`)),
       this.tools(),
       this.isCreating && this.form(),
-      shown.length === 0 ? h('p', { class: 'soft' }, this.wanted ? t('No topic matches.')
-        : t('No topics yet.'))
+      shown.length === 0 ? h('p', { class: 'soft' }, this.app.doubt ?? (this.wanted ? t('No topic matches.')
+        : t('No topics yet.')))
         : this.list.view(this.title, columns(), shown, (topic) => [
           h('a', { href: path('t', topic.name), translate: 'no' }, topic.name), number(topic.partitions),
           number(topic.replication_factor), known(topic.records, number), known(topic.size_bytes, sizeText)]));
