@@ -1,7 +1,10 @@
 """The guide beside the nodes of the compose files, with chosen answers. The console cannot act on those nodes."""
 
+import itertools
+import re
+
 import pytest
-from cluster_answers import cluster, node
+from cluster_answers import cluster, node, partition, replica
 from experiment_page import button
 from playwright.sync_api import expect
 
@@ -94,3 +97,20 @@ def test_a_round_that_cannot_start_offers_a_button_and_does_not_retry_by_itself(
     expect(button(console.page, "Send orders with acks=1")).to_have_attribute("aria-disabled", "false")
     expect(console.page.get_by_role("alert")).to_contain_text("there is no /api/customers/start")
     assert len(console.asked_with("POST")) == 1
+
+
+def test_the_counts_are_not_newer_than_the_logs(console, guide):
+    sent = itertools.count(300)
+    console.answers["/api/customers"] = lambda _: TALLY | {"acknowledged": next(sent)}
+
+    def with_log(_):
+        shown = [partition(1, replica(1, next(sent)), topic="orders")]
+        return two_brokers() | {"partitions": cluster(shown=shown)["partitions"]}
+
+    console.answers["/api/cluster"] = with_log
+    expect(console.page.get_by_role("table")).to_be_visible()
+    for _ in range(5):
+        text = console.page.get_by_role("main").text_content()
+        acknowledged, end = (re.search(rf"{label} ?(\d+)", text)[1] for label in ("acknowledged", "ends at"))
+        assert int(acknowledged) <= int(end)
+        expect(console.page.locator(".counts dd").first).not_to_have_text(acknowledged)

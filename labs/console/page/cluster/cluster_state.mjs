@@ -9,6 +9,8 @@ import { Layout } from './layout.mjs';
  * @typedef {import('../model/quorum.mjs').Picture} Picture
  * @typedef {object} Options
  * @property {number} [every_ms]
+ * @property {() => Promise<unknown>} [loadFirst] Loads the data that must not be newer than the
+ *   cluster's state.
  * @property {() => string[][]} [query]
  * @property {(cluster: Cluster) => void} [received]
  * @property {boolean} [isSilentOnFailure] If true, load() stores a failure without throwing it,
@@ -39,11 +41,15 @@ export class ClusterState {
     this.refresh.stop();
   }
 
+  async request() {
+    await this.options.loadFirst?.();
+    return get(`/api/cluster?${new URLSearchParams(this.options.query?.())}`);
+  }
+
   async load() {
     if (this.layouts.wanted) return;
     const turn = ++this.asked;
-    const query = new URLSearchParams(this.options.query?.());
-    const { cluster, failure } = await get(`/api/cluster?${query}`).then(
+    const { cluster, failure } = await this.request().then(
       (response) => ({ cluster: response, failure: undefined }),
       (error) => ({ cluster: undefined, failure: error }),
     );

@@ -4,7 +4,6 @@ import { get, path, send } from '../api.mjs';
 import { isContainer } from '../experiments/requirements.mjs';
 import { plural, t, withCode } from '../labels.mjs';
 import { number } from '../model/text.mjs';
-import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 import { flowsView } from './flows.mjs';
 
@@ -15,8 +14,6 @@ import { flowsView } from './flows.mjs';
  *           { state: string, topic: string, acks: string, idempotent: boolean, slow_followers: boolean,
  *             first_lost: number | null, refusal: string, problem: string }} Tally
  */
-
-const every_ms = 300;
 
 /** @type {() => ['acknowledged' | 'waiting' | 'refused' | 'lost' | 'repeated', string, string][]} */
 const counters = () => [
@@ -63,8 +60,6 @@ export class Customers {
   /** @param {import('../place.mjs').App} app */
   constructor(app) {
     this.app = app;
-    this.refresh = new Refresh(app, () => this.update(() => get('/api/customers')), every_ms);
-    this.refresh.now();
     // If this request fails, the failover switch stays hidden. The page's request for the cluster
     // reports the error.
     get('/api/failover').then(
@@ -75,8 +70,10 @@ export class Customers {
     );
   }
 
-  close() {
-    this.refresh.stop();
+  // Loads the counts, and does not draw them. The page loads the logs next, and draws both, so that
+  // it does not show an acknowledged order that the leader's log seems to lack.
+  load() {
+    return this.update(() => get('/api/customers'));
   }
 
   // Requests take turns, so that an older state never replaces the result of a command.
@@ -89,25 +86,26 @@ export class Customers {
       const { acks, replicas, idempotent, slow_followers: slow } = tally;
       this.wanted = { acks, replicas, idempotent: idempotent || acks !== 'all', slow_followers: slow };
     }
-    const hasChanged = this.tally || tally.state !== 'none' || !this.isLoaded;
     this.tally = tally.state === 'none' ? null : tally;
     this.isLoaded = true;
-    if (hasChanged) this.app.redraw();
     return tally;
   }
 
   async stop() {
     await this.update(() => send('POST', '/api/customers/stop'));
+    this.app.redraw();
   }
 
   /** @type {(replicas: number, settings?: object) => Promise<Tally>} */
   async start(replicas, settings = { min_in_sync: 0 }) {
     Object.assign(this.wanted, settings);
     this.isStarting = true;
+    this.app.redraw();
     try {
       return await this.update(() => send('POST', '/api/customers/start', { ...this.wanted, replicas }));
     } finally {
       this.isStarting = false;
+      this.app.redraw();
     }
   }
 
@@ -202,8 +200,6 @@ export class Customers {
                 rejected,
               ),
             ),
-            ' ',
-            t('The orders wait while the producer retries.'),
           ),
         tally.problem && h('p', null, t('The consumer cannot read: {}.', tally.problem)),
       ),

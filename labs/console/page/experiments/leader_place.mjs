@@ -28,6 +28,7 @@ export class LeaderPlace {
     this.customers = customers;
     this.state = new ClusterState(app, {
       every_ms,
+      loadFirst: () => customers.load(),
       query: () => (customers.tally ? Object.entries({ topic: customers.tally.topic, limit: `${matches_max}` }) : []),
       received: ({ partitions }) => this.changes.take(partitions.shown, Date.now()),
     });
@@ -49,7 +50,6 @@ export class LeaderPlace {
 
   close() {
     this.state.close();
-    this.customers.close();
     this.news?.close();
   }
 

@@ -108,8 +108,17 @@ const sentOf = ({ acknowledged, waiting, refused }) => acknowledged + waiting + 
 const lossOf = (lost) =>
   plural('the cluster lost {} acknowledged order.', 'the cluster lost {} acknowledged orders.', lost);
 
+/** @type {(repeated: number) => string | false} */
+const duplicatesOf = (repeated) =>
+  repeated > 0 &&
+  plural(
+    'Retries stored {} duplicate, because idempotence is off in all rounds.',
+    'Retries stored {} duplicates, because idempotence is off in all rounds.',
+    repeated,
+  );
+
 /** @type {(scene: Scene) => import('./script.mjs').Outcome} */
-function resultOfTakeover({ tally: { lost, acknowledged, waiting, min_in_sync: least }, atTakeover }) {
+function resultOfTakeover({ tally: { lost, repeated, acknowledged, waiting, min_in_sync: least }, atTakeover }) {
   const accepted = acknowledged - (atTakeover?.acknowledged ?? 0);
   return outcome(
     lost === 0 && (least > 1 ? accepted === 0 : accepted > 0),
@@ -120,6 +129,7 @@ function resultOfTakeover({ tally: { lost, acknowledged, waiting, min_in_sync: l
       accepted,
     ),
     least > 1 && plural('{} order is waiting.', '{} orders are waiting.', waiting),
+    duplicatesOf(repeated),
   );
 }
 
@@ -136,12 +146,7 @@ function resultOfCount({ tally: { lost, repeated, refused, acks, min_in_sync: le
         waiting,
       ),
     refused > 0 && plural('The producer gave up on {} order.', 'The producer gave up on {} orders.', refused),
-    repeated > 0 &&
-      plural(
-        'Retries stored {} duplicate, because idempotence is off in all rounds.',
-        'Retries stored {} duplicates, because idempotence is off in all rounds.',
-        repeated,
-      ),
+    duplicatesOf(repeated),
   );
 }
 
@@ -175,7 +180,7 @@ const stagesOf = ({ title, settings, during, isDecidedAtTakeover }) => [
     order: ({ killed }) => ({ name: 'revive', node: killed }),
   },
   {
-    words: () => t("The broker is back as a follower, and copies the new leader's log."),
+    words: () => t("The broker is back as a follower. It removes any records that the new leader lacks, and copies the leader's log."),
     button: () => t('Stop and count'),
     act: ({ customers }) => customers.stop().then(() => ({ isStopped: true })),
   },

@@ -28,6 +28,7 @@ class ClusterPlace {
     Object.assign(this, { app, layout: 'of-list', query: new URLSearchParams(location.search), changes: new Changes() });
     this.state = new ClusterState(app, {
       every_ms,
+      loadFirst: () => this.customers.load(),
       query: () => [...this.query, ['limit', page_rows]],
       received: ({ partitions }) => this.changes.take(partitions.shown, Date.now()),
     });
@@ -48,7 +49,6 @@ class ClusterPlace {
   close() {
     this.state.close();
     this.chart.close();
-    this.customers.close();
     this.news?.close();
     this.timeline?.close();
   }
