@@ -114,3 +114,35 @@ def test_the_counts_are_not_newer_than_the_logs(console, guide):
         acknowledged, end = (re.search(rf"{label} ?(\d+)", text)[1] for label in ("acknowledged", "ends at"))
         assert int(acknowledged) <= int(end)
         expect(console.page.locator(".counts dd").first).not_to_have_text(acknowledged)
+
+
+@pytest.mark.parametrize(
+    ("described", "command"),
+    [
+        ({"labs": True, "layout": "single"}, "./lab up"),
+        ({"labs": True, "layout": ""}, "./lab console"),
+        ({"labs": False, "layout": ""}, "docker compose up -d"),
+    ],
+    ids=["own-broker", "other-cluster", "compose"],
+)
+def test_a_console_that_has_stopped_names_the_command_that_starts_it(console, described, command):
+    console.answers["/api/console"] |= described
+    console.answers["/api/cluster"] = cluster(node(1), commands=False)
+    console.open("/experiments/partitions")
+    start = button(console.page, "Start the experiment")
+    expect(start).to_be_visible()
+    console.page.remove_listener("console", console.note)  # The browser reports each failed request.
+    console.page.route("**/api/**", lambda route: route.abort())
+    expect(console.page.get_by_role("alert")).to_contain_text(f"start it with {command}.")
+    start.click()
+    expect(console.page.get_by_role("region", name="Experiment").locator("pre")).to_have_text(command)
+
+
+@pytest.mark.parametrize(("obstacle", "words"), [("drill", "A drill is running"), ("read_only", "--read-only")])
+def test_the_guide_does_not_ask_to_wait_where_waiting_cannot_help(console, obstacle, words):
+    console.answers["/api/console"] |= {obstacle: True}
+    console.answers["/api/cluster"] = cluster(node(1), commands=False)
+    console.open("/experiments/partitions")
+    guide = console.page.get_by_role("region", name="Experiment")
+    expect(guide).to_contain_text(words)
+    expect(guide.get_by_role("button")).to_have_count(0)

@@ -98,7 +98,7 @@ def test_page_recovers_when_the_cluster_answers_again(console):
 def test_a_part_of_the_page_that_does_not_arrive_is_reported(console):
     console.page.route("**/places/wire.mjs", lambda route: route.abort())
     console.open("/")
-    expect(console.page.get_by_role("alert")).to_contain_text("Reload the page")
+    expect(console.page.get_by_role("alert")).to_contain_text("reload the page")
     assert console.trouble.pop() == "Failed to load resource: net::ERR_FAILED"
 
 

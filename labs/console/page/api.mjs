@@ -25,7 +25,7 @@ async function ask(path, options) {
     response = await fetch(path, { ...options,
                                    headers: { ...options.headers, ...token && { Authorization: `Bearer ${token}` } } });
   } catch {
-    throw new ApiError('The console is not responding', 'Start it with ./lab console', 0);
+    throw new ApiError('The console is not responding', undefined, 0);
   }
   if (response.ok) return response;
   const isJson = response.headers.get('Content-Type')?.startsWith('application/json');

@@ -6,15 +6,15 @@ import { ApiError, askEarly, get, getText } from './api.mjs';
 import { ClusterBanner } from './cluster/banner.mjs';
 import { loadPath, pathProgress } from './course/path.mjs';
 import { Diagnoses } from './diagnoses.mjs';
-import { preferredLanguage, shownLanguage, t, useCatalog } from './labels.mjs';
+import { consoleCommand } from './experiments/requirements.mjs';
+import { preferredLanguage, shownLanguage, t, useCatalog, withCode } from './labels.mjs';
 import { pageAt, partsOf, tabs } from './pages.mjs';
 import { languageMenu } from './parts/language_menu.mjs';
 import { menu } from './parts/menu.mjs';
 import { draw, h, styled, whenSizesChange } from './view.mjs';
 
 // Chromium drops its requests when the machine gets a new network, as from `docker compose up`.
-const notArrived = (error) => ({
-  error: new ApiError(error.message, t('Reload the page. If the console has stopped, start it with ./lab console'), 0) });
+const notArrived = (error) => ({ error: new ApiError(error.message, undefined, 0) });
 
 const patience_ms = 300;  // the old place stays so long while the next one asks the server
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -169,11 +169,11 @@ class App {
   }
 }
 
-// A console without labs, as in Compose, was not started by a command of the labs.
-const errorView = (error, { labs }, close) =>
+const errorView = (error, described, close) =>
   h('div', { class: 'error-bar', role: 'alert' }, h('b', { lang: 'en' }, `✕ ${error.message}`),
-    error.next && h('span', { lang: 'en' },
-      labs === false && error.status === 0 ? t('Check that it is running, and reload the page') : error.next),
+    error.status === 0
+      ? h('span', null, withCode(t('If the console has stopped, start it with `{}`. Then reload the page.', consoleCommand(described))))
+      : error.next && h('span', { lang: 'en' }, error.next),
     h('button', { class: 'aside', onclick: close }, t('Close')));
 
 function switchTheme() {

@@ -18,9 +18,10 @@ import {
 /**
  * @typedef {import('./script.mjs').Notes} Notes
  * @typedef {import('./script.mjs').Stage<any>} Stage
- * @typedef {{ words: string, button?: string, act?: () => unknown, command?: string, isInstant?: boolean }} Step
- *   What the guide shows next. Without `act`, the learner waits or types `command`. An instant
- *   `act` changes only the progress.
+ * @typedef {{ words: string, button?: string, act?: () => unknown, command?: string, isInstant?: boolean,
+ *             isBlocked?: boolean }} Step
+ *   What the guide shows next. Without `act`, the learner waits, types `command`, or does what the
+ *   words of a blocked step say. An instant `act` changes only the progress.
  * @typedef {import('./script.mjs').Outcome & { moment: any }} Finding A round's result, with the
  *   moment that its picture shows.
  * @typedef {object} Progress

@@ -23,6 +23,7 @@ function stepView(guide, step, ...more) {
       'p',
       { key: 'step', class: `next-step ${guide.progress.notes.interruption ? 'interrupted' : ''}` },
       !step.command &&
+        !step.isBlocked &&
         h(
           'button',
           { key: 'next', class: 'plain strong', 'aria-disabled': `${isOff}`, onclick },

@@ -36,11 +36,22 @@ export const missingComposeFile = (state, layout) =>
     ? `${layouts()[layout].folder}/docker-compose.yml`
     : undefined;
 
-/** @type {(state: ClusterState, words: string) => Step} */
-const startingAll = (state, words) =>
+/**
+ * The command that starts a console again. Only a console with a layout shows the brokers of
+ * ./lab up, which stop together with it.
+ * @type {(described: import('../place.mjs').App['console']) => string}
+ */
+export const consoleCommand = ({ labs, layout }) =>
+  labs === false ? 'docker compose up -d' : layout === '' ? './lab console' : './lab up';
+
+/** @type {(state: ClusterState, words: string, command?: string) => Step} */
+const startingAll = (state, words, command) =>
   state.app.console.labs === false
-    ? { words: `${words} ${t('Run this in the directory of your compose file:')}`, command: 'docker compose start' }
-    : { words: `${words} ${t('Start all nodes.')}` };
+    ? {
+        words: `${words} ${t('Run this in the directory of your compose file:')}`,
+        command: command ?? 'docker compose start',
+      }
+    : { words: `${words} ${t('Run this in a terminal:')}`, command: command ?? './lab up' };
 
 /**
  * Returns the step that provides the layout, or undefined if the experiment can run on this
@@ -49,9 +60,11 @@ const startingAll = (state, words) =>
  */
 export function layoutStep(state, layout, beforeSwitch) {
   if (state.app.console.read_only) {
-    return { words: t('The experiment creates topics, so it needs a console without `--read-only`.') };
+    return { words: t('The experiment creates topics, so it needs a console without `--read-only`.'), isBlocked: true };
   }
-  if (state.app.console.drill) return { words: t('A drill is running. End it before you start an experiment.') };
+  if (state.app.console.drill) {
+    return { words: t('A drill is running. End it before you start an experiment.'), isBlocked: true };
+  }
   if (!layout || state.layout === layout) return undefined;
   const { needs, button } = layouts()[layout];
   const file = missingComposeFile(state, layout);
@@ -167,7 +180,7 @@ export function orderStep(state, order, words) {
   const nodes = targetsOf(state, order).filter(({ isReady }) => isKill || !isReady);
   const asking = `${words} ${t('{} in a terminal. The guide continues when it sees the change.', buttonOf(order))}`;
   if (nodes.length === 0 || !nodes.every(isContainer)) {
-    return !isKill && state.app.console.labs === false ? startingAll(state, words) : { words: asking };
+    return !isKill && state.app.console.labs === false ? startingAll(state, words) : { words: asking, isBlocked: true };
   }
   return { words: asking, command: `docker ${isKill ? 'kill' : 'start'} ${nodes.map(({ host }) => host).join(' ')}` };
 }
@@ -186,7 +199,9 @@ function restoringStep(state) {
  * @type {(state: ClusterState, layout?: string) => Step | undefined}
  */
 export function silenceStep(state, layout) {
-  if (state.failure?.status === 0) return { words: t('The console is not responding') };
+  if (state.failure?.status === 0) {
+    return startingAll(state, t('The console is not responding.'), consoleCommand(state.app.console));
+  }
   const { nodes, failure } = state;
   if (!layout) {
     const restoring = state.canControl || (!failure && nodes.every(isContainer)) ? restoringStep(state) : undefined;
