@@ -170,10 +170,8 @@ def click_all(page, *names):
 def solve_partitions(page):
     expect(task_state(page)).to_have_text(re.compile(r"Not yet: all of Ann's orders are in partition \d"))
     click_all(page, "Send", "Add a partition")
-    expect(page.locator(".log-row")).to_have_count(4)
-    expect(task_state(page)).to_contain_text("Not yet")
-    click_all(page, "Send", "Add a partition")
     expect(page.locator(".log-row")).to_have_count(5)
+    expect(task_state(page)).to_contain_text("Not yet")
     click_all(page, "Send")
     expect(task_state(page)).to_contain_text("Solved: Ann's orders are in the partitions")
 

@@ -203,12 +203,11 @@ export const script = () => ({
   ],
   task: taskOnLog(
     t("get Ann's orders into two partitions"),
-    t(
-      "Her key is `ann`. Other programs' records count, too. This page hashes keys like the Java client; kcat's default hash differs.",
-    ),
+    t('Her key is `ann`.'),
     spreadOfAnn,
   ),
-  playground: setUp({ partitions: 3 }, produce(...records('ann bread', 'bob tea', 'joe rice'))),
+  // With four partitions, one more moves the key `ann`. With three, it would stay in partition 2.
+  playground: setUp({ partitions: 4 }, produce(...records('ann bread', 'bob tea', 'joe rice'))),
   typed: { key: 'ann', value: 'eggs' },
   buttons: (typed) => [
     [t('Send'), produce(typed)],
