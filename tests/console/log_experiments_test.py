@@ -372,3 +372,17 @@ def test_without_lab_a_command_runs_in_the_container_or_is_not_shown(bench):
     expect(button(page, "Send")).to_have_attribute("aria-disabled", "false")
     expect(page.locator(".in-terminal")).to_have_count(0)
     page.unroute_all(behavior="ignoreErrors")
+
+
+def test_the_enter_key_alone_leads_through_an_experiment(bench):
+    page, guide = bench.page, bench.guide
+    page.goto(f"{bench.address}/experiments/partitions")
+    button(guide, "Start the experiment").focus()
+    onward = guide.locator(".takeaways a.strong")
+    way = guide.locator("button.strong[aria-disabled=false], .question:not(.revealed) .choice").or_(onward).first
+    while True:
+        expect(way).to_be_focused()
+        if onward.is_visible():
+            break
+        page.keyboard.press("Enter")
+        page.evaluate("() => new Promise(requestAnimationFrame)")

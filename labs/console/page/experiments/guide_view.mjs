@@ -171,6 +171,23 @@ function endingView(guide, playground) {
   ];
 }
 
+/** @type {Element | null} The guide's control that was last used, or that last had the focus. */
+let lastControl = null;
+
+// When a drawing removes the control that has the keyboard's focus, the guide's next control gets it.
+const focusKeeping = {
+  onclick: (/** @type {{ target: Element }} */ { target }) => {
+    lastControl = target.closest('button');
+  },
+  drawn: (/** @type {Element} */ section) => {
+    if (lastControl?.isConnected === false && document.activeElement === document.body) {
+      const next = section.querySelector('.question:not(.revealed) .choice, .strong, .copyable button');
+      if (next instanceof HTMLElement) next.focus({ preventScroll: true });
+    }
+    if (section.contains(document.activeElement)) lastControl = document.activeElement;
+  },
+};
+
 /**
  * Draws the experiment. `playground` draws the page's own picture and buttons, which follow the
  * guide during the rounds, and are part of the task at the ending.
@@ -179,7 +196,11 @@ function endingView(guide, playground) {
 export function guideView(guide, playground) {
   /** @type {(look: string, content: unknown) => unknown} */
   const section = (look, content) =>
-    h('section', { key: 'experiment', class: `experiment ${look}`, 'aria-label': t('Experiment') }, content);
+    h(
+      'section',
+      { key: 'experiment', class: `experiment ${look}`, 'aria-label': t('Experiment'), ...focusKeeping },
+      content,
+    );
   if (guide.progress.isFinished) return section('ending', endingView(guide, playground()));
   // The guide comes first, because its step may capture the moment that the page draws.
   const guidance = section('', guide.isRunning ? runningView(guide) : openingView(guide));
