@@ -61,7 +61,11 @@ def test_the_last_drill_of_the_course_is_solved_in_the_browser(
     check_until_passed(page)
     expect(page.get_by_role("region", name="Review")).to_contain_text("min.insync.replicas")
     expect(page.locator(".plain.strong")).to_have_count(1)
-    button(page, "End the drill").click()
+    second_tab.goto(f"{console.address}/course/end")
+    second_tab.once("dialog", lambda dialog: dialog.accept())
+    with second_tab.expect_event("load", timeout=COMMAND_MS):
+        button(second_tab, "End the drill").click()
+    go_to(second_tab, "Topics")
     expect(page.get_by_text("You have passed this drill.")).to_be_visible(timeout=COMMAND_MS)
     expect(second_tab.get_by_role("link", name="mine", exact=True)).to_be_visible()
     expect(second_tab.get_by_role("link", name="Back to the drill")).to_have_count(0)

@@ -66,9 +66,13 @@ class App {
       this.help?.(() => { this.help = null; this.redraw(); }));
   }
 
+  // The address of the tab that is marked in the header.
+  get tab() {
+    return pathProgress() ? '/course' : pageAt(location.pathname).tab ?? `/${location.pathname.split('/')[1]}`;
+  }
+
   head() {
-    const progress = pathProgress();
-    const here = progress ? '/course' : pageAt(location.pathname).tab ?? `/${location.pathname.split('/')[1]}`;
+    const here = this.tab;
     const shown = tabs().filter(({ needsLabs }) => !needsLabs || this.console.labs !== false);
     const links = (wanted, look) => shown.filter(({ group }) => group === wanted).map(({ address, name }) =>
       h('a', { href: address, class: look, 'aria-current': address === here ? 'page' : undefined }, name));
@@ -76,7 +80,7 @@ class App {
     const { languages } = this.console;
     return h('header', null,
       h('a', { class: 'name', href: '/start' }, 'kraftlab'),
-      progress,
+      pathProgress(),
       h('div', { class: 'about' }, this.place?.about?.()),
       this.console.read_only && h('span', { class: 'tag' }, t('read-only')),
       this.diagnoses.counter(here),

@@ -4,6 +4,7 @@ import { get } from '../api.mjs';
 import { perform, restoringCommand } from '../experiments/requirements.mjs';
 import { plural, t, withCode } from '../labels.mjs';
 import { outageOf } from '../model/node_states.mjs';
+import { pageAt } from '../pages.mjs';
 import { copyable } from '../parts/copyable.mjs';
 import { h } from '../view.mjs';
 import { ClusterState } from './cluster_state.mjs';
@@ -11,13 +12,15 @@ import { ClusterState } from './cluster_state.mjs';
 /**
  * @typedef {import('../model/node_states.mjs').Outage} Outage
  * @typedef {{ state?: unknown, guide?: import('../experiments/guide.mjs').Guide }} Place
- * @typedef {import('../place.mjs').App & { place: Place | null, error: unknown, open: () => Promise<void> }} App
+ * @typedef {import('../place.mjs').App & { place: Place | null, tab: string, error: unknown, open: () => Promise<void> }} App
  */
 
 const every_ms = 4000;
 // A key in localStorage. It outlives a change of the compose file, because all use one port for the
 // console.
 const had_one_broker = 'had-one-broker';
+// These pages show a run, which has its own brokers.
+const pages_of_runs = ['lab', 'run'];
 
 /** @type {(condition: string, count: number, all: number) => string} */
 function countOf(condition, count, all) {
@@ -141,8 +144,30 @@ export class ClusterBanner {
     };
   }
 
+  // The course needs the learner's own brokers, which a drill replaces until it ends.
+  drillView() {
+    const { layouts } = this.state;
+    const { layout, why_no_grading: whyNot } = this.app.console;
+    const end = () => confirm(t('End the drill, and delete its cluster?')) && layouts.endDrill();
+    return h(
+      'aside',
+      { key: 'cluster-banner', class: 'cluster-banner', 'aria-label': t('Running layout') },
+      h(
+        'p',
+        { key: 'words', 'aria-live': 'polite' },
+        layouts.wanted
+          ? t('Ending the drill …')
+          : t('A drill is still running. Your own brokers come back with their topics when you end it.'),
+      ),
+      layout && !whyNot ? this.button('end', t('End the drill'), end) : undefined,
+    );
+  }
+
   view() {
     const { app, state } = this;
+    const { module } = pageAt(location.pathname);
+    if (pages_of_runs.includes(module)) return undefined;
+    if (app.console.drill) return app.tab === '/course' && module !== 'drill' ? this.drillView() : undefined;
     // A running experiment with its own layout kills nodes on purpose, and reports unplanned deaths
     // itself.
     const guide = app.place?.guide;

@@ -33,13 +33,31 @@ export class Layout {
   }
 
   /** @param {string} layout */
-  async switchTo(layout) {
-    this.wanted = layout;
+  switchTo(layout) {
+    const request = () => send('POST', '/api/layout', { layout });
+    return this.replace(layout, request, (described) => described.layout === layout);
+  }
+
+  // Ends the drill, which brings back the layout that ran before it.
+  endDrill() {
+    const request = () => send('POST', '/api/drill/end');
+    return this.replace('previous', request, ({ drill }) => !drill);
+  }
+
+  /**
+   * Sends a request that replaces the brokers and the console, and loads the page of the new console.
+   * @param {string} wanted
+   * @param {() => Promise<unknown>} request
+   * @param {(described: import('../place.mjs').App['console']) => boolean} isNew
+   */
+  async replace(wanted, request, isNew) {
+    const hasRestarted = () => get('/api/console').then(isNew, unlessRestarting);
+    this.wanted = wanted;
     this.app.redraw();
     await this.app.try(async () => {
       try {
-        await send('POST', '/api/layout', { layout }).catch(unlessRestarting);
-        for (let ms = 0; (await get('/api/console').catch(unlessRestarting))?.layout !== layout; ms += look_ms) {
+        await request().catch(unlessRestarting);
+        for (let ms = 0; !(await hasRestarted()); ms += look_ms) {
           if (ms > restart_ms_max) throw new Error(t('The console did not restart. Run ./lab console'));
           await new Promise((resolve) => {
             setTimeout(resolve, look_ms);
