@@ -254,3 +254,15 @@ def test_the_newest_clients_have_the_lanes_and_keep_their_letters(console):
     made.produce(["new"], client_id="mine")
     console.send(**made.message(since))
     expect(lanes).to_have_text(["A mine", *kept, "+ 4 other clients"])
+
+
+def test_a_learner_who_has_begun_the_path_finds_its_next_step(console):
+    made = Recording()
+    made.produce(["one"])
+    console.answers["/api/live/history"] = made.message()
+    console.answers["/api/path"]["steps"] = [
+        {"kind": "lab", "id": lab, "title": f"Lab {lab}", "part": "", "address": f"/lab/{lab}", "done": lab == "01"}
+        for lab in ("01", "02")
+    ]
+    console.open("/")
+    expect(console.page.get_by_role("link", name="Continue: Lab 02")).to_have_attribute("href", "/lab/02")

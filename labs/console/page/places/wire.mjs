@@ -1,6 +1,7 @@
 // Wire: what clients and brokers say to each other right now. The cursor at the end follows; a step
 // back holds the page still at that moment, /#t1797517004212772, while the recording goes on behind it.
 import { ApiError } from '../api.mjs';
+import { loadedPath } from '../course/path.mjs';
 import { Follower } from '../follower.mjs';
 import { plural, t, withCode } from '../labels.mjs';
 import { placeOf } from '../model/messages.mjs';
@@ -19,6 +20,14 @@ const nothingRecorded = ({ labs, drill }) => h('main', { class: 'welcome' },
     labs === false ? "It needs a broker's live recording, which the console's option --live names." : [h('code', null, './lab up'),
     ' starts a broker that records it. For any other Kafka, ',
     h('code', null, './lab tap HOST:PORT'), ' records what passes through it.']));
+
+// For a learner who has begun the path, and comes back by the console's address.
+function wayBackToCourse() {
+  const steps = loadedPath()?.steps ?? [];
+  const next = steps.some(({ done }) => done) && steps.find(({ done }) => !done);
+  return next && h('aside', { key: 'course', class: 'cluster-banner', 'aria-label': t('Course') },
+    h('p', null, h('a', { href: next.address }, t('Continue: {} →', next.title))));
+}
 
 export default class WirePlace {
   constructor(app) {
@@ -151,7 +160,7 @@ export default class WirePlace {
     const { console, diagnoses } = this.app;
     if (!this.isAtStart) {
       this.start?.close();
-      return recordingView(this.player, undefined, { ...console, diagnoses });
+      return [wayBackToCourse(), recordingView(this.player, undefined, { ...console, diagnoses })];
     }
     const isUnrecorded = console.live === false;
     if (!isUnrecorded && this.follower.early) return this.app.waiting(t('Connecting to the recording …'));
