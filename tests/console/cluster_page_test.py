@@ -22,7 +22,7 @@ def test_failover_is_shown_step_by_step(console):
     page = console.page
     now(replica(1, 100), replica(2, 97, 3), leader=1)
     console.open("/cluster")
-    expect(cells(page)).to_have_text(["leader ends at 100", "in sync 3 behind", ""])
+    expect(cells(page)).to_have_text(["leader end offset 100", "in sync 3 behind", ""])
     now(replica(1, 100, None), replica(2, 100, None), leader=1, first=dead(1))
     expect(cells(page).first).to_have_text("✕ dead still the leader · last seen at 100")
     expect(page.get_by_role("region", name="Quorum")).to_contain_text("the voters are electing one")
@@ -34,7 +34,7 @@ def test_failover_is_shown_step_by_step(console):
         min_in_sync=2,
         high_watermark=100,
     )
-    expect(cells(page).nth(1)).to_have_text("new leader ends at 400")
+    expect(cells(page).nth(1)).to_have_text("new leader end offset 400")
     expect(page.get_by_role("rowheader")).to_contain_text("1 of 2 in sync✕ acks=all is refused! 300 not committed")
     expect(cells(page).first.locator("i")).to_have_attribute("style", "width: 75%;")
     now(replica(1, 250, 150, in_sync=False), replica(2, 400), leader=2)

@@ -111,7 +111,7 @@ def test_the_counts_are_not_newer_than_the_logs(console, guide):
     expect(console.page.get_by_role("table")).to_be_visible()
     for _ in range(5):
         text = console.page.get_by_role("main").text_content()
-        acknowledged, end = (re.search(rf"{label} ?(\d+)", text)[1] for label in ("acknowledged", "ends at"))
+        acknowledged, end = (re.search(rf"{label} ?(\d+)", text)[1] for label in ("acknowledged", "end offset"))
         assert int(acknowledged) <= int(end)
         expect(console.page.locator(".counts dd").first).not_to_have_text(acknowledged)
 

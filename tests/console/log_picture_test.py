@@ -44,7 +44,7 @@ def test_a_long_log_shows_its_end_and_counts_the_rest(console):
     expect(page.locator(".log-row")).to_have_count(6)
     picture(page, "long-log")
     page.get_by_role("link", name="99", exact=True).click()
-    expect(page.locator(".log-row")).to_have_text(["partition 99next offset 0no records"])
+    expect(page.locator(".log-row")).to_have_text(["partition 99end offset 0no records"])
 
 
 def test_a_record_that_scrolls_out_of_the_picture_is_not_called_removed(console):

@@ -44,7 +44,7 @@ def lab_cluster(folder, page):
             folder, "--cluster", "--bootstrap", ",".join(addresses), "--live", str(folder / "cluster/live")
         ) as console:
             page.goto(f"{console.address}/cluster")
-            expect(cells(page)).to_have_text(["leader ends at 10", "in sync ends at 10", ""])
+            expect(cells(page)).to_have_text(["leader end offset 10", "in sync end offset 10", ""])
             yield addresses
     finally:
         lab_command(folder, "cluster", "reset")
@@ -54,14 +54,14 @@ def test_kill_shows_the_election_and_the_catching_up(tmp_path, new_page):
     page = new_page()
     with lab_cluster(tmp_path, page) as addresses:
         press(page, 1, "Kill")
-        expect(cells(page)).to_have_text(["✕ dead eligible · last seen at 10", "new leader ends at 10", ""])
+        expect(cells(page)).to_have_text(["✕ dead eligible · last seen at 10", "new leader end offset 10", ""])
         expect(page.get_by_role("region", name="Quorum")).to_contain_text(re.compile("Node [23] leads in epoch"))
         news = page.get_by_role("region", name="What happened")
         expect(news).to_contain_text(re.compile(r"Node 2 leads payments\[0\].*Node 1 is killed"))
         write(addresses[1], "payments", 5)
         expect(page.get_by_role("rowheader")).to_contain_text("acks=all is refused! 5 not committed")
         press(page, 1, "Restart")
-        expect(cells(page).first).to_have_text("in sync ends at 15")
+        expect(cells(page).first).to_have_text("in sync end offset 15")
         expect(page.get_by_role("heading", name="Cluster")).to_contain_text("all in sync")
         expect(page.get_by_role("region", name="Node 1")).to_contain_text("✓ running")
         page.keyboard.press("1")
@@ -73,17 +73,17 @@ def test_cut_off_leader_and_lost_quorum(tmp_path, new_page):
     page = new_page()
     with lab_cluster(tmp_path, page) as addresses:
         press(page, 1, "Cut off")
-        expect(cells(page)).to_have_text(["! thinks it leads ends at 10", "new leader ends at 10", ""])
+        expect(cells(page)).to_have_text(["! thinks it leads end offset 10", "new leader end offset 10", ""])
         write(addresses[1], "payments", 5)
         expect(page.get_by_role("region", name="Node 1")).to_contain_text("1 out of sync, 5 behind")
         page.once("dialog", lambda dialog: dialog.accept())  # this loses the quorum
         press(page, 3, "Pause")
         quorum = page.get_by_role("region", name="Quorum")
         expect(quorum).to_contain_text("The quorum is lost: it needs 2 of 3 voters, and has 1.")
-        expect(cells(page).nth(1)).to_contain_text("leader ends at 15")
+        expect(cells(page).nth(1)).to_contain_text("leader end offset 15")
         page.get_by_role("button", name="Heal all").click()
         expect(quorum).to_contain_text("leads in epoch")
-        expect(cells(page).first).to_contain_text("ends at 15")
+        expect(cells(page).first).to_contain_text("end offset 15")
 
 
 @pytest.mark.long
@@ -100,12 +100,12 @@ def test_exercise_of_lab_13_leaves_no_leader_and_the_topic_can_still_be_configur
         press(page, 2, "Pause")
         expect(page.get_by_role("rowheader")).to_contain_text("1 of 2 in sync")
         write(addresses[0], "payments", 1)
-        expect(cells(page).first).to_contain_text("ends at 11")
+        expect(cells(page).first).to_contain_text("end offset 11")
         page.once("dialog", lambda dialog: dialog.accept())  # this loses the quorum
         press(page, 1, "Kill")
         press(page, 2, "Resume")
         expect(page.get_by_role("rowheader")).to_contain_text("no leader")
-        expect(cells(page)).to_have_text(["✕ dead eligible · last seen at 11", "! out of sync ends at 10", ""])
+        expect(cells(page)).to_have_text(["✕ dead eligible · last seen at 11", "! out of sync end offset 10", ""])
         page.get_by_role("link", name="payments[0]").click()
         page.get_by_role("link", name="Configuration").click()
         page.get_by_role("button", name="Reset min.insync.replicas").click()
@@ -125,21 +125,21 @@ def test_two_brokers_that_lab_did_not_start(tmp_path, new_page, kind):
         create_topic(cluster.bootstrap, "payments", assignment=[[1, 2]])
         write(cluster[1].bootstrap, "payments", 10)
         page.goto(f"{console.address}/cluster")
-        expect(cells(page)).to_have_text(["leader ends at 10", "in sync ends at 10"])
+        expect(cells(page)).to_have_text(["leader end offset 10", "in sync end offset 10"])
         quorum = page.get_by_role("region", name="Quorum")
         expect(quorum).to_contain_text("Node 100 leads in epoch")
         cluster[1].process.send_signal(signal.SIGSTOP)
         try:
-            expect(cells(page)).to_have_text(["✕ offline last seen at 10", "new leader ends at 10"])
+            expect(cells(page)).to_have_text(["✕ offline last seen at 10", "new leader end offset 10"])
             write(cluster[2].bootstrap, "payments", 5)
-            expect(cells(page).last).to_contain_text("ends at 15")
+            expect(cells(page).last).to_contain_text("end offset 15")
             expect(page.get_by_role("figure")).to_contain_text("under-replicated: 1 now")
         finally:
             cluster[1].process.send_signal(signal.SIGCONT)
-        expect(cells(page).first).to_have_text("in sync ends at 15")
+        expect(cells(page).first).to_have_text("in sync end offset 15")
         cluster[100].kill()
         expect(quorum).to_contain_text("No leader responds")
-        expect(cells(page).last).to_contain_text("leader ends at 15")
+        expect(cells(page).last).to_contain_text("leader end offset 15")
         cluster.kill()
 
 
@@ -205,4 +205,4 @@ def test_a_reassignment_is_drawn_as_it_proceeds(tmp_path, new_page):
         expect(page.get_by_role("row").filter(has_text="payments[0]")).to_contain_text("moves from node 2 to 3")
         expect(cells(page)).to_contain_text(["leader", "leaves after the move", "moves here"])
         lab_command(tmp_path, "cluster", "heal")
-        expect(cells(page)).to_have_text([re.compile("ends at 10"), "", re.compile("ends at 10")])
+        expect(cells(page)).to_have_text([re.compile("end offset 10"), "", re.compile("end offset 10")])

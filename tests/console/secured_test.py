@@ -159,7 +159,7 @@ def test_login_with_few_rights_sees_its_partitions_and_is_told_what_it_lacks(tmp
         with console_of(node, tmp_path / "console", "--command-config", login) as console:
             page = new_page()
             page.goto(f"{console.address}/cluster")
-            expect(page.get_by_role("row", name="orders[0]")).to_contain_text("leader ends at 0")
+            expect(page.get_by_role("row", name="orders[0]")).to_contain_text("leader end offset 0")
             expect(page.get_by_role("region", name="Quorum")).to_contain_text("The console has no access")
             page.goto(f"{console.address}/t/orders/config")
             page.get_by_role("button", name="Edit cleanup.policy").click()

@@ -65,7 +65,7 @@ const commitFirst = () => ({
   intro: shipping(),
   setup: 2,
   question: t(
-    'The consumer has read `bread`. It commits, and crashes before it has shipped that order. How often is `bread` shipped in the end?',
+    'The consumer has read `bread`. It commits, and crashes before it has shipped that order. How many times is `bread` shipped in the end?',
   ),
   choices: [
     correct(
@@ -94,7 +94,7 @@ const workFirst = () => ({
   intro: shipping(),
   setup: 2,
   question: t(
-    'This time, the consumer ships `bread` first, and crashes before it has committed. How often is `bread` shipped in the end?',
+    'This time, the consumer ships `bread` first, and crashes before it has committed. How many times is `bread` shipped in the end?',
   ),
   choices: [
     wrong(t('Never.'), t('The shipment was made before the crash, and nothing takes it back.')),
@@ -140,12 +140,12 @@ const transaction = () => ({
     wrong(
       t('`bread`, `tea` and `rice`.'),
       t(
-        'A consumer with `read_uncommitted` gets those. That is the default of the Java client, but not of librdkafka.',
+        'A consumer with `read_uncommitted` gets those. The default depends on the Kafka library that you use.',
       ),
     ),
     wrong(
       t('`bread` and `rice`.'),
-      t('`tea` could still be committed, and a consumer gets records in order. So `rice` has to wait.'),
+      t('`tea` could still be committed, and a consumer gets the older record first. So `rice` has to wait.'),
     ),
     correct(
       t('Only `bread`.'),
@@ -164,7 +164,7 @@ const transaction = () => ({
       transact(tea, false),
     ),
     step(
-      t('The transaction stays open. Another producer writes without one.'),
+      t('The transaction is open: it has no marker yet. It begins at ◆, the last stable offset. Another producer writes without a transaction.'),
       t('Send another order'),
       produce(...records('joe rice')),
     ),

@@ -43,7 +43,7 @@ const keys = () => ({
     correct(
       t('The second goes to partition 0, but the third may go elsewhere.'),
       t(
-        "The producer turns the key into a number, its hash, and divides it by the number of partitions. The remainder is the partition. So a key's records stay together and in order, until you add partitions. Old records never move, and partitions have no common order.",
+        "The producer turns the key into a number, its hash, and divides it by the number of partitions. The remainder is the partition. So a key's records stay together, until you add partitions. Old records never move. Kafka keeps the sequence of records only within a partition.",
       ),
     ),
   ],
@@ -51,7 +51,7 @@ const keys = () => ({
     preparing(setUp({ partitions: 3 }, produce(...records('ann bread')))),
     step(
       t(
-        'Each order is a message, or record. Its key is the customer, its value is the item, and its offset is its place in the partition.',
+        'Each order is a record. Its key is the customer, its value is the item, and its offset is its place in the partition. The next record gets the end offset.',
       ),
       t('Send three more orders'),
       produce(...records('bob tea', 'joe rice', 'ann jam')),
@@ -106,7 +106,7 @@ const groups = () => ({
       read(billing, 3),
     ),
     step(
-      t("A commit ▲ stores that position in the broker. The group's lag is the distance from there to the log's end."),
+      t("A commit ▲ stores that position in the broker. The group's lag is the distance from there to the end offset."),
       t('Commit'),
       commit(billing),
     ),
@@ -134,14 +134,14 @@ const starts = () => ({
   intro: t('This round has a new topic with one partition and three orders.'),
   setup: 4,
   question: t(
-    'A new group, `try-audit`, starts with the default settings of the Java client. Then a fourth order arrives. What does that group get?',
+    'A new group, `try-audit`, starts with the default settings of Apache Kafka. Then a fourth order arrives. What does that group get?',
   ),
   choices: [
     wrong(t('All four orders.'), t('That needs `auto.offset.reset=earliest`, which is not the default.')),
     correct(
       t('Only the fourth order.'),
       t(
-        'A group without a committed offset starts where `auto.offset.reset` says. The default is `latest`: the end of the log.',
+        'A group without a committed offset starts where the setting `auto.offset.reset` says. The default is `latest`: the end of the log.',
       ),
     ),
     wrong(

@@ -268,7 +268,7 @@ export function replicaOf(partition, replica, node, changes) {
     ? t('leaves after the move')
     : end === null
       ? t('log end unknown')
-      : t('ends at {}', number(end));
+      : t('end offset {}', number(end));
   if (leads)
     return { kind: 'leads', role: changes.hasNewLeader(partition) ? t('new leader') : t('leader'), detail: ends };
   if (deposed) return { kind: 'behind', role: t('! thinks it leads'), detail: ends };

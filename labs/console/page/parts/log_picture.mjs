@@ -189,7 +189,7 @@ function labelView({ index, leader, isr, replicas, end }, { link, chosen }) {
     link
       ? h('a', { href: link(isChosen ? null : index), 'aria-current': isChosen && 'true', title }, name)
       : h('b', null, name),
-    leader < 0 ? h('small', { class: 'bad' }, t('✕ no leader')) : h('small', null, t('next offset {}', number(end))),
+    leader < 0 ? h('small', { class: 'bad' }, t('✕ no leader')) : h('small', null, t('end offset {}', number(end))),
     leader >= 0 && replicas.length > 1 && h('small', null, t('leader {}', leader)),
     isr.length < replicas.length && h('small', { class: 'bad' }, t('! {} of {} in sync', isr.length, replicas.length)),
   );

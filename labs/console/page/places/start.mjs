@@ -121,7 +121,7 @@ export default class StartPlace {
   readBack() {
     this.perform('read', async () => {
       this.read = await newestMessages();
-      this.status = () => t('Reading removes nothing. Send another message, and read again.');
+      this.status = () => t('Reading removes nothing. The messages stay in the topic.');
       await markDone(step);
     });
   }
@@ -197,7 +197,7 @@ export default class StartPlace {
     const { log } = this.live;
     return station(
       t('Broker'),
-      t('A Kafka server. It appends each message to a topic: a list with a name.'),
+      t('A Kafka server. It appends each message, or record, to a topic: a list with a name.'),
       h('p', { class: 'topic-name' }, withCode(t('Topic `{}`', topic))),
       log && logPicture(log, { cellWidth: 88, hasLabels: false }),
       log === null && h('p', { class: 'no-topic' }, t('Your first message creates this topic.')),
