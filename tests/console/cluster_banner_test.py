@@ -169,6 +169,9 @@ def test_a_list_is_called_empty_only_while_the_whole_cluster_responds(
 
 def test_the_page_of_a_lab_does_not_report_the_learners_cluster(console: FakeConsole) -> None:
     console.missing.add("/api/labs/13")
+    console.page.route(
+        re.compile(r"/codemirror/.*\.js$"), lambda route: route.fulfill(body="", content_type="text/javascript")
+    )
     banner = show(console, OF_LAB, HALF_DEAD)
     expect(banner).to_be_visible()
     console.page.evaluate("history.pushState(null, '', '/lab/13'); dispatchEvent(new Event('popstate'))")

@@ -139,9 +139,7 @@ const transaction = () => ({
   choices: [
     wrong(
       t('`bread`, `tea` and `rice`.'),
-      t(
-        'A consumer with `read_uncommitted` gets those. The default depends on the Kafka library that you use.',
-      ),
+      t('A consumer with `read_uncommitted` gets those. The default depends on the Kafka library that you use.'),
     ),
     wrong(
       t('`bread` and `rice`.'),
@@ -164,7 +162,9 @@ const transaction = () => ({
       transact(tea, false),
     ),
     step(
-      t('The transaction is open: it has no marker yet. It begins at ◆, the last stable offset. Another producer writes without a transaction.'),
+      t(
+        'The transaction is open: it has no marker yet. It begins at ◆, the last stable offset. Another producer writes without a transaction.',
+      ),
       t('Send another order'),
       produce(...records('joe rice')),
     ),

@@ -180,7 +180,10 @@ const stagesOf = ({ title, settings, during, isDecidedAtTakeover }) => [
     order: ({ killed }) => ({ name: 'revive', node: killed }),
   },
   {
-    words: () => t("The broker is back as a follower. It removes any records that the new leader lacks, and copies the leader's log."),
+    words: () =>
+      t(
+        "The broker is back as a follower. It removes any records that the new leader lacks, and copies the leader's log.",
+      ),
     button: () => t('Stop and count'),
     act: ({ customers }) => customers.stop().then(() => ({ isStopped: true })),
   },

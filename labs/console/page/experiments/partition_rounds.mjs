@@ -201,11 +201,7 @@ export const script = () => ({
     t('Reading removes nothing. Each group has its own committed offsets.'),
     t('A group without a committed offset starts where `auto.offset.reset` says.'),
   ],
-  task: taskOnLog(
-    t("get Ann's orders into two partitions"),
-    t('Her key is `ann`.'),
-    spreadOfAnn,
-  ),
+  task: taskOnLog(t("get Ann's orders into two partitions"), t('Her key is `ann`.'), spreadOfAnn),
   // With four partitions, one more moves the key `ann`. With three, it would stay in partition 2.
   playground: setUp({ partitions: 4 }, produce(...records('ann bread', 'bob tea', 'joe rice'))),
   typed: { key: 'ann', value: 'eggs' },
