@@ -120,7 +120,8 @@ void print_diagnoses(const Places& places, const fs::path& evidence) {
   }
 }
 
-// Deletes the lab's earlier trials, and keeps only this one's evidence. Returns that file's name.
+// Deletes the lab's earlier trials, and keeps only this one's evidence and file versions. Returns
+// the name of the evidence file.
 std::string keep_only_latest(const fs::path& tries, const LabCode& lab, const std::string& id) {
   for (const fs::path& file : std::set<fs::path>(fs::directory_iterator(tries), {})) {
     if (file.filename().string().starts_with(fmt::format("try-{}-", lab.id))) {
@@ -128,6 +129,7 @@ std::string keep_only_latest(const fs::path& tries, const LabCode& lab, const st
     }
   }
   fs::rename(evidence_path(tries, id), tries / ("try-" + id));
+  fs::rename(tries / id / "files.json", tries / ("try-" + id + ".files.json"));
   fs::remove_all(tries / id);
   return "try-" + id;
 }

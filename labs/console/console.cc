@@ -366,6 +366,11 @@ Answer Console::answer_api(Request request) {
   if (is("GET", "api/runs/*/beginning")) {
     return parts_.runs.beginning(request.path[2]);
   }
+  if (is("GET", "api/runs/*/files")) {
+    // The text of a short file can be guessed from its version, so this needs the token.
+    return answer_of(request.is_of_learner ? parts_.runs.file_versions(request.path[2])
+                                           : json::object());
+  }
   if (is("GET", "api/runs/*")) {
     return parts_.runs.document(request.path[2], frame_in(request), request.parameter("lang"));
   }

@@ -192,6 +192,33 @@ def test_a_pasted_example_stays_in_its_function(has_codemirror, tmp_path, page):
         assert pasted(start + "    ") == start + "    one()\n    two()", "code that has its indentation already"
 
 
+def test_a_result_says_when_the_files_have_changed_since_its_run_began(tmp_path, page):
+    note = page.get_by_text("This result is for an earlier version of your files.")
+    with CourseConsole(tmp_path) as course:
+        course.write(f"date > output.txt\n{REFERENCE}")
+        program = course.folder / "run"
+        graded = program.read_text()
+        run = course.grade()["verdict"]["run"]
+        assert course.json("GET", f"/api/runs/{run}/files") == {}, "the versions need the token"
+        program.write_text("#!/bin/sh\nexit 1\n")
+    with CourseConsole(tmp_path) as course:
+        for address in ("/lab/01/result", "/lab/01"):
+            page.goto(f"{course.address}{address}?token={course.token}")
+            expect(note).to_be_visible()
+        program.write_text(graded)
+        expect(note).to_have_count(0)
+        expect(verdict(page)).to_contain_text("Passed")
+        button(page, "run").click()
+        type_file(page, "#!/bin/sh\nexit 2\n")
+        expect(note).to_be_visible()
+        button(page, "Run").click()
+        expect(page.get_by_role("log")).to_be_visible()
+        expect(verdict(page)).not_to_contain_text("Running")
+        expect(note).to_have_count(0)
+        type_file(page, graded)
+        expect(note).to_be_visible()
+
+
 def test_the_links_below_a_pass_come_with_it(tmp_path, page):
     """A link that came later would take the place of the one that the learner is about to click."""
     with CourseConsole(tmp_path) as course:

@@ -40,7 +40,7 @@ def test_the_console_gets_the_ending_and_picture_of_the_latest_try(tmp_path):
     assert tried("true")["ending"] == "exited"
     trial = tried("fi")
     assert (trial["ending"], trial["first_error"]["line"]) == ("did-not-compile", 2)
-    assert [file.name for file in tmp_path.glob("tries/*")] == [trial["run"]]
+    assert {file.name for file in tmp_path.glob("tries/*")} == {trial["run"], trial["run"] + ".files.json"}
     assert json.loads(kraftlab(tmp_path, "evidence", trial["run"], "--document").stdout)["verdict"] is None
     assert json.loads(kraftlab(tmp_path, "grade", "--json").stdout)["ending_text"] == trial["ending_text"]
 

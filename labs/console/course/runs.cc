@@ -228,6 +228,13 @@ Answer Runs::beginning(const std::string& id) {
   return answer_of(json::object());
 }
 
+json Runs::file_versions(const std::string& id) const {
+  const fs::path file = id.starts_with("try-") ? state_ / "tries" / (id + ".files.json")
+                                               : state_ / "runs" / id / "files.json";
+  const json versions = id.contains('/') ? json() : parse_json(read_file(file));
+  return versions.is_object() ? versions : json::object();
+}
+
 Answer Runs::document_of(std::string evidence, int64_t frame) {
   require_program();
   const fs::path path = upload_path(++uploads_);

@@ -32,6 +32,9 @@ class Runs {
   Answer document(const std::string& id, int64_t frame, std::string_view language) const;
   // The same of a long run's first entries, which is ready at once; {} of a short one.
   Answer beginning(const std::string& id);
+  // The version of each of the learner's files when the run began. A run of an earlier release has
+  // none.
+  json file_versions(const std::string& id) const;
   Answer document_of(std::string evidence, int64_t frame);
   // For the end of the console: the files of document_of() calls that have not returned.
   void remove_uploads() const;

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -13,7 +12,6 @@
 #include <string>
 #include <vector>
 
-#include "broker/core/security/sha2.h"
 #include "labs/local/os/descriptor.h"
 #include "labs/local/os/source_files.h"
 #include "labs/local/os/text_file.h"
@@ -32,11 +30,6 @@ struct WorkFile {
   std::string version;
   std::string why_not;
 };
-
-std::string version_of_text(const std::string& text) {
-  return fmt::format("{:02x}",
-                     fmt::join(kafka::sha2(kafka::Sha2::Sha256, kafka::bytes_of(text)), ""));
-}
 
 std::string why_not_editable(const std::string& text) {
   if (text.size() > work_file_bytes_max) {

@@ -11,6 +11,7 @@
 #include "labs/grader/course/startable.h"
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/language/recorded_text.h"
+#include "labs/grader/model/json_text.h"
 #include "labs/grader/model/seal.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/run/composed_run.h"
@@ -116,6 +117,20 @@ Result<> write_binary_files(const fs::path& folder, const BinaryFiles& files) {
 }
 
 // The run's folder with its data and the head of its evidence.
+// The console compares these versions with the editor's files, to tell when a result is out of date.
+nlohmann::json file_versions_of(const fs::path& solution) {
+  constexpr uintmax_t source_bytes_max = 256U << 10U;  // The editor opens no larger file.
+  nlohmann::json versions = nlohmann::json::object();
+  for (const std::string& name : source_files_in(solution)) {
+    const fs::path file = solution / name;
+    if (std::error_code unreadable; fs::is_regular_file(fs::symlink_status(file, unreadable)) &&
+                                    fs::file_size(file, unreadable) <= source_bytes_max) {
+      versions[name] = version_of_text(read_file(file));
+    }
+  }
+  return versions;
+}
+
 Result<fs::path> prepare(const RunPlan& plan, const LabCode& lab, const RunData& data,
                          const std::string& id) {
   const fs::path folder = fs::absolute(plan.runs) / id;
@@ -125,6 +140,7 @@ Result<fs::path> prepare(const RunPlan& plan, const LabCode& lab, const RunData&
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
                        fmt::format("cannot create {}: {}", folder.string(), error.message()));
   }
+  TRY(write_private_file(folder / "files.json", json_line(file_versions_of(plan.solution))));
   TRY(write_lists(folder / "lab-data", data));
   if (!plan.hidden_tools.empty()) {
     TRY(fill_shelf(folder / shelf_folder, plan.dist, plan.hidden_tools));

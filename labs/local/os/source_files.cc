@@ -1,10 +1,16 @@
 #include "labs/local/os/source_files.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <functional>
 #include <set>
 #include <string_view>
+
+#include "broker/core/security/sha2.h"
+#include "protocol/wire.h"
 
 namespace kraftlab {
 namespace {
@@ -62,6 +68,11 @@ std::vector<std::string> source_files_named_in(std::string text, const fs::path&
     }
   }
   return {named.begin(), named.end()};
+}
+
+std::string version_of_text(const std::string& text) {
+  return fmt::format("{:02x}",
+                     fmt::join(kafka::sha2(kafka::Sha2::Sha256, kafka::bytes_of(text)), ""));
 }
 
 }  // namespace kraftlab

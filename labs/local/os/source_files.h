@@ -16,4 +16,7 @@ std::vector<std::string> source_files_in(const std::filesystem::path& project);
 std::vector<std::string> source_files_named_in(std::string text,
                                                const std::filesystem::path& project);
 
+// Identifies a file's content, for the console's editor and for a run's files.json.
+std::string version_of_text(const std::string& text);
+
 }  // namespace kraftlab

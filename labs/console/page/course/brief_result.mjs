@@ -112,6 +112,7 @@ export function briefResult(place, lab) {
     h(
       'div',
       { class: 'account', lang: lab.language },
+      result.outdatedNote(lab, grading),
       judged
         ? verdictView(place, lab, player)
         : own?.trial && !result.requested && hasFailed(own.trial.ending)

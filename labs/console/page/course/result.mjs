@@ -12,6 +12,7 @@ import { folding } from './folding.mjs';
 import { runsPanel } from './panels.mjs';
 import { onward } from './path.mjs';
 import { announcement, capitalized, plainOutput } from './words.mjs';
+import { isUnsaved, Workspace } from './workspace.mjs';
 
 /** @typedef {import('./types.mjs').Lab} Lab */
 /** @typedef {import('./types.mjs').Grading} Grading */
@@ -88,6 +89,8 @@ const progressView = ({ checks, awaited, cause, completed_step: step }) => [
 export class LabResult {
   /** @type {RunPlace | null} */
   shown = null;
+  /** @type {Record<string, string>} The versions of the learner's files when the shown run began. */
+  versions = {};
   loading = ''; // The run and the language that were requested last.
   answered = ''; // The run of the server's latest response.
   began = 0; // When the current run began, by this browser's clock.
@@ -141,6 +144,23 @@ export class LabResult {
     return (localStorage.getItem(`old-runs-${lab.id}`) ?? '').split(' ').includes(run);
   }
 
+  // Whether a file has changed since the shown run began. New files do not count, because the program may write them.
+  /** @type {(lab: Lab, grading: Grading | null) => boolean} */
+  isOutdated(lab, grading) {
+    /** @type {(file: import('./workspace.mjs').WorkFile) => boolean} */
+    const hasChanged = (file) => {
+      const version = this.versions[file.name];
+      return Boolean(version && file.stored.version) && (isUnsaved(file) || file.stored.version !== version);
+    };
+    return Boolean(this.playerOf(lab, grading)) && Workspace.of(lab.id).files.some(hasChanged);
+  }
+
+  /** @type {(lab: Lab, grading: Grading | null) => unknown} */
+  outdatedNote(lab, grading) {
+    const words = t('This result is for an earlier version of your files.');
+    return this.isOutdated(lab, grading) && h('p', { key: 'outdated', class: 'note outdated' }, words);
+  }
+
   /** @type {(lab: Lab, grading: Grading | null) => Promise<void>} */
   async update(lab, grading) {
     if (grading && grading !== this.told) {
@@ -152,10 +172,14 @@ export class LabResult {
     const wanted = `${id} ${lab.language}`;
     if (!id || wanted === this.loading) return;
     this.loading = wanted;
-    const document = await get(`${path('api', 'runs', id)}?lang=${lab.language}`).finally(() => {
+    const [document, versions] = await Promise.all([
+      get(`${path('api', 'runs', id)}?lang=${lab.language}`),
+      get(path('api', 'runs', id, 'files')),
+    ]).finally(() => {
       this.answered = id;
     });
     if (wanted !== this.loading) return;
+    this.versions = versions;
     this.shown = new RunPlace(this.app, [id], { document: unpack(document) });
     // Moving the player's cursor must not change the lab's address.
     this.shown.player.moved = () => {};
@@ -234,7 +258,8 @@ export class LabResult {
     return h(
       'div',
       { class: 'result' },
-      h('div', { lang: lab.language }, judged ? verdictOfStep(lab, player) : this.undecided(own, id)),
+      this.outdatedNote(lab, grading),
+      h('div', { key: 'verdict', lang: lab.language }, judged ? verdictOfStep(lab, player) : this.undecided(own, id)),
       lab.explanations[rule] &&
         folding(
           { key: `why ${rule}`, class: 'why' },
