@@ -91,10 +91,22 @@ def test_the_step_its_checks_and_20_lines_are_in_view_after_a_finished_step_and_
     press(page, button(page, "Grade"))
     expect(region(page, "Verdict")).to_contain_text(re.compile(r"The program crashed\s*main.py, line \d+"))
     expect(page.locator(".error-at-line")).to_be_in_viewport()
-    assert page.get_by_role("main").inner_text().count("AttributeError") == 1
-    expect_on_screen(page, "Write the cities")
-    button(page, "run").click()
     expect(region(page, "Verdict")).to_contain_text("AttributeError")
+    expect_on_screen(page, "Write the cities")
+
+
+def test_a_long_line_and_its_error_fit_into_the_editor_which_says_how_to_leave_it(course, page):
+    begin(course, page)
+    (course.folder / "main.py").write_text(f"raise ValueError('{'word ' * 40}')\n")
+    expect(page.locator(".CodeMirror")).to_contain_text("ValueError")
+    button(page, "Run").click()
+    expect(page.locator(".error-at-line")).to_be_in_viewport(ratio=1)
+    page.locator(".CodeMirror").click()
+    page.keyboard.press("End")
+    assert page.locator(".CodeMirror").evaluate("(area) => area.CodeMirror.getScrollInfo().left") == 0
+    expect(page.get_by_text("Esc leaves the editor")).to_be_visible()
+    page.keyboard.press("Escape")
+    expect(page.get_by_text("Esc leaves the editor")).to_be_hidden()
 
 
 def test_a_finished_step_shows_the_end_of_its_run_and_starting_over_removes_the_result(course, page):

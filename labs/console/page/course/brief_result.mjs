@@ -12,11 +12,13 @@ import { capitalized } from './words.mjs';
 /** @typedef {import('./types.mjs').Ending} Ending */
 /** @typedef {import('../places/lab.mjs').default} LabPlace */
 
-// While the editor shows the error at its line, the result only refers to that.
+// Links to the error's line, unless the lines may have moved since the run.
 /** @type {(place: LabPlace, ended: Ending) => unknown} */
-function errorLink({ editor }, { first_error: error }) {
+function errorLink({ editor, result, answer: lab, own }, { first_error: error }) {
   const onclick = () => editor?.reveal(error);
-  return editor?.isMarking(error) && h('button', { class: 'link', onclick }, t('{}, line {}', error.file, error.line));
+  const isThere =
+    editor?.workspace.files.some(({ name }) => name === error.file) && lab && !result.isOutdated(lab, own);
+  return isThere && h('button', { class: 'link', onclick }, t('{}, line {}', error.file, error.line));
 }
 
 /** @type {(place: LabPlace, ended: Ending, ...more: unknown[]) => unknown} */

@@ -10,7 +10,6 @@ import { codeMirror, modeOf } from './syntax.mjs';
  * @property {(file: WorkFile, handlers: Handlers) => void} show
  * @property {(line: number, error?: string) => void} mark Marks a line until the text changes.
  * @property {() => void} unmark
- * @property {string} [error] The error message that is currently shown at its line.
  */
 
 const lines_above_mark = 8;
@@ -74,7 +73,6 @@ class MirrorArea {
   /** @type {{ file: WorkFile, handlers: Handlers } | undefined} */
   shown;
   unmark = () => {};
-  error = '';
 
   /** @param {any} library */
   constructor(library) {
@@ -97,6 +95,7 @@ class MirrorArea {
     );
     this.editor = library(this.element, {
       lineNumbers: true,
+      lineWrapping: true,
       matchBrackets: true,
       theme: 'kraftlab',
       extraKeys: {
@@ -165,10 +164,8 @@ class MirrorArea {
     this.editor.setCursor(at, 0);
     this.editor.refresh();
     this.editor.scrollTo(0, this.editor.heightAtLine(Math.max(at - lines_above_mark, 0), 'local'));
-    this.error = error ?? '';
     this.unmark = () => {
       this.unmark = () => {};
-      this.error = '';
       this.editor.removeLineClass(handle, 'background');
       if (widget) widget.clear();
     };

@@ -91,13 +91,6 @@ export class Editor {
   }
 
   /** @param {SourceLine} error */
-  isMarking({ text }) {
-    return (
-      Boolean(text) && text === (this.target && this.area?.error !== undefined ? this.target.text : this.area?.error)
-    );
-  }
-
-  /** @param {SourceLine} error */
   reveal(error) {
     this.target = error;
     this.workspace.chosen = error.file;
@@ -171,6 +164,7 @@ export class Editor {
               class: 'code-area',
               drawn: (/** @type {HTMLElement} */ host) => this.mount(host, file),
             })),
+      h('small', { key: 'keys', class: 'way-out' }, t('Esc leaves the editor')),
     );
   }
 
@@ -178,10 +172,7 @@ export class Editor {
   mount(host, file) {
     if (!this.area) return;
     if (this.area.element.parentNode !== host) host.append(this.area.element);
-    const { error } = this.area;
     this.area.show(file, this.handlers);
-    // After a change to another file, the result panel has to show the error instead.
-    if (error !== this.area.error) this.app.redraw();
     if (this.target) this.area.mark(this.target.line, this.target.text);
     this.target = null;
   }

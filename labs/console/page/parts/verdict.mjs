@@ -67,9 +67,9 @@ export function reasons(finding, player, hidesFix) {
 }
 
 // What a verdict, or a run without one, says about the program itself.
-export const programFacts = ({ ending, program, first_error: { text, file, line } }, showsError = true) => [
+export const programFacts = ({ ending, program, first_error: { text, file, line } }, showsLine = true) => [
   !(text && hasFailed(ending)) && plainly(program && t('Program: {}', program)),
-  text && showsError && h('pre', { class: 'first-error' }, file ? t('{}, line {}: {}', file, line, text) : text)];
+  text && h('pre', { class: 'first-error' }, file && showsLine ? t('{}, line {}: {}', file, line, text) : text)];
 
 // Why a prediction was wrong, in a run that has passed.
 export const correctionOf = ({ correction }) => correction && t('This does not fail the lab: {}.', correction);
