@@ -111,8 +111,10 @@ void diagnose_dropout(const Model& model, const Dropout& dropout, const Join& jo
   const bool is_aiokafka = model.client == Client::Aiokafka;
   if ((dropout.has_left || !is_aiokafka) &&
       join.rebalance_timeout_ms <= slow_ms + (dropout.has_left ? batch_ms : 0)) {
-    finding.saw =
-        msg("{}; its {} set a limit of {} ms", finding.saw, join.request, join.rebalance_timeout_ms);
+    if (!is_aiokafka) {
+      finding.saw = msg("{}; its {} is {} ms", finding.saw, terms::max_poll_interval,
+                        join.rebalance_timeout_ms);
+    }
     finding.advice =
         msg("a packer that does not poll for {} loses its partitions. Another packer then repeats "
             "the parcel. Set it well above the time of the slowest parcel",

@@ -96,6 +96,24 @@ def test_a_loss_is_shown_at_the_leaders_death(course, page):
     expect(shown).to_contain_text(f"lacks {lost} record")
 
 
+def test_replicas_line_up_by_offset(course, page):
+    shown = picture_of(course, page, "13", "step_3")
+    edges = "(all) => all.map((one) => [one.querySelector('small').textContent, one.getBoundingClientRect().left])"
+    for sliders in (0, 1):
+        expect(shown.get_by_role("slider")).to_have_count(sliders)
+        cells = {tuple(cell) for cell in shown.get_by_role("listitem").evaluate_all(edges)}
+        assert len(cells) == len({offset for offset, _ in cells}) == len({left for _, left in cells})
+        button(page.locator(".under-editor"), "Replay").click()
+
+
+def test_the_replay_keeps_the_slow_parcel_in_view(course, page):
+    shown = picture_of(course, page, "10", "step_2")
+    expect(region(page, "Verdict")).to_contain_text("its max.poll.interval.ms is 3000 ms", use_inner_text=True)
+    button(page.locator(".under-editor"), "Replay").click()
+    expect(shown.get_by_role("slider")).to_be_visible()
+    expect(shown.locator(".subject[title*='takes 5200 ms']")).to_have_count(1)
+
+
 def test_missing_records_are_shown_beside_their_input(course, page):
     shown = picture_of(course, page, "01", "mistake_polls_once_without_a_commit")
     expect(row(shown, "cities, missing").get_by_role("listitem").first).to_have_text("Noraburg")

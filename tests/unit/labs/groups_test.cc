@@ -105,7 +105,7 @@ TEST_F(Groups, MembersOfTheConsumerProtocolAreMembers) {
   beat("packer-1", 0);
   const Finding finding = found_by("10.4");
   EXPECT_EQ(finding.outcome, Outcome::Fail);
-  EXPECT_NE(finding.saw.english().find("ConsumerGroupHeartbeat set a limit of 2000 ms"), std::string::npos)
+  EXPECT_NE(finding.saw.english().find("its max.poll.interval.ms is 2000 ms"), std::string::npos)
       << finding.saw.english();
 }
 

@@ -99,10 +99,10 @@ function replicaMarks({ partition, node, log }) {
 }
 
 /** @type {(row: Row, rows: Row[], subject: Subject) => Mark[]} */
-function subjectMarks({ cells }, rows, { records, isRecognized }) {
+function subjectMarks({ cells }, rows, { records, isRecognized, isReplay }) {
   const retried = isRecognized && cells.find((cell) => cell.isSubject);
   if (retried) return [{ offset: retried.offset, sign: '↑', words: t('sent again, but stored only once') }];
-  if (!records.some(({ offset }) => offset >= 0)) return [];
+  if (isReplay || !records.some(({ offset }) => offset >= 0)) return [];
   // When the picture compares the grader's records with the program's, each row says who wrote its
   // records.
   /** @type {(among: Row['cells'], isGraders: boolean) => Row['cells'][0] | undefined} */
@@ -127,6 +127,15 @@ const partitionOf = (start, end, cells) => ({
   cells,
 });
 
+// Returns the longest replica, in which a cell is a subject if any replica has a subject at its offset.
+/** @type {(replicas: Row[]) => Partition} */
+function layoutOf(replicas) {
+  const { log, cells } = replicas.reduce((longest, row) => (row.log.end > longest.log.end ? row : longest));
+  const subjects = new Set(replicas.flatMap((row) => row.cells.flatMap((cell) => (cell.isSubject ? cell.offset : []))));
+  const marked = cells.map((cell) => ({ ...cell, isSubject: subjects.has(cell.offset) }));
+  return partitionOf(log.start, log.end, marked);
+}
+
 /** @type {(subject: Subject) => DrawnRow[]} */
 function missingRows({ records }) {
   const missing = records.filter(({ offset }) => offset < 0);
@@ -150,11 +159,12 @@ function drawnRows(run, time, subject, isFocused) {
   const isShown = (/** @type {Row} */ { partition }) => !isFocused || topics.size === 0 || topics.has(partition.topic);
   const shown = all.filter(isShown);
   const rows = shown.map((row) => {
-    const isLast = shown.findLast(({ partition }) => partition === row.partition) === row;
-    const hasGroups = isLast && !run.isPlain;
+    const replicas = shown.filter(({ partition }) => partition === row.partition);
+    const hasGroups = replicas.at(-1) === row && !run.isPlain;
     const groups = hasGroups ? groupMarks(run, state, row.partition, time, time >= run.finish) : [];
     return {
       ...partitionOf(row.log.start, row.log.end, row.cells),
+      layout: replicas.length > 1 ? layoutOf(replicas) : undefined,
       label: labelOf(run, state, row, all),
       marks: [...subjectMarks(row, shown, subject), ...replicaMarks(row), ...groups],
     };
@@ -187,13 +197,10 @@ function logsView(run, beat, subject, isFocused) {
   ];
 }
 
-/** @type {(run: any, beat: any, isEnd: boolean) => string} */
-function momentOf(run, beat, isEnd) {
+/** @type {(beat: any, isEnd: boolean) => string} */
+function momentOf(beat, isEnd) {
   if (isEnd) return t('At the end of the run');
-  const time = run.when(beat.settled);
-  return deathIn(beat)
-    ? t('Just after the kill, {} into the run', time)
-    : t('When this happened, {} into the run', time);
+  return deathIn(beat) ? t('Just after the kill') : t('When this happened');
 }
 
 /** @type {(player: any) => unknown} */
@@ -229,11 +236,13 @@ export function runPicture(player, finding, isReplaying) {
   const beat = isReplaying ? player.beat : (deciding ?? run.beats().at(-1));
   /** @type {number[]} */
   const frames = beat.steps.flatMap((/** @type {{ frame?: number }} */ { frame }) => frame ?? []);
+  const subject = subjectOf(run, finding);
+  const stored = subject.records.filter(({ offset }) => offset >= 0);
   const atBeat = Object.assign(Object.create(player), { beat, go: player.go.bind(player) });
   return h(
     'section',
     { key: 'picture', class: `run-picture ${run.hasPassed ? 'of-pass' : ''}`, 'aria-label': t('Picture of the run') },
-    isReplaying ? sliderView(player) : h('p', { class: 'moment' }, momentOf(run, beat, !deciding)),
+    isReplaying ? sliderView(player) : h('p', { class: 'moment' }, momentOf(beat, !deciding)),
     h(
       'div',
       { key: 'state', class: 'state', tabindex: 0 },
@@ -246,7 +255,7 @@ export function runPicture(player, finding, isReplaying) {
       logsView(
         run,
         beat,
-        isReplaying ? { records: [], frames } : subjectOf(run, finding),
+        isReplaying ? { records: stored, frames, isReplay: true } : subject,
         !isReplaying && Boolean(finding),
       ),
       isReplaying && h('div', { class: 'rows', lang: 'en' }, rowsOf(run, beat)),

@@ -28,6 +28,7 @@ import { isBinary, shortHex } from './preview.mjs';
  * @property {number} [from]
  * @property {number[]} [segments] The segments' base offsets, if a recording has them.
  * @property {Cell[]} [cells]
+ * @property {Partition} [layout] The log whose columns this row uses, so that replicas line up by offset.
  * @typedef {object} Log The response of /api/topics/NAME/log.
  * @property {string} name
  * @property {string} topic_id

@@ -8,9 +8,9 @@ import { isInternal } from './text.mjs';
  * @typedef {{ topic: string, partition: number, offset: number, frame: number, value: string }} FoundRecord
  * @typedef {{ outcome: string, records: FoundRecord[], linked: Record<string, (string | number)[]> }} Finding
  * @typedef {{ from: number, to: number, base?: number, frame?: number, who?: string, records?: any[][] }} Segment
- * @typedef {{ records: FoundRecord[], frames: number[], isRecognized?: boolean }} Subject What a
- *   verdict's sentence is about: `records` or, if there are none, the records that `frames` wrote.
- *   `isRecognized` means that the broker recognized their retry.
+ * @typedef {{ records: FoundRecord[], frames: number[], isRecognized?: boolean, isReplay?: boolean }} Subject
+ *   What a verdict's sentence is about: `records` or, if there are none, the records that `frames` wrote.
+ *   `isRecognized` means that the broker recognized their retry. A replay marks both kinds of records.
  * @typedef {object} Row One replica of a partition.
  * @property {any} partition The partition as state.mjs describes it.
  * @property {number} node
@@ -118,8 +118,8 @@ export const cellOf = (offset, key, value) => ({
  * value marks the input that it should have come from.
  * @type {(subject: Subject, partition: any, segment: Segment, cell: Cell) => boolean}
  */
-function isAbout({ records, frames }, { topic, index }, { frame = 0 }, { offset, value }) {
-  if (records.length === 0) return frames.includes(frame);
+function isAbout({ records, frames, isReplay }, { topic, index }, { frame = 0 }, { offset, value }) {
+  if ((records.length === 0 || isReplay) && frames.includes(frame)) return true;
   return records.some((found) =>
     found.offset < 0
       ? found.topic !== topic && previewOf(found.value)?.text === value?.text

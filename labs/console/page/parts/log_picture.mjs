@@ -29,8 +29,8 @@ import { h, measured, sizeOf } from '../view.mjs';
  * @property {(partition: number) => Label} [label] Returns a label that replaces the partition's
  *   number and state.
  * @property {number} [rowsMax]
- * @typedef {Options & { hues: Map<string, number>, room: number }} RowOptions `room` is the number
- *   of cells that fit into a row.
+ * @typedef {Options & { hues: Map<string, number>, width: number, room: number }} RowOptions
+ *   `room` is the number of cells that fit into a row.
  */
 
 const rows_max = 6; // The server sends records for only this many partitions.
@@ -53,7 +53,9 @@ const isCell = (column) => !('folded' in column);
 function withFolds({ start, from = start, end, cells: all = [] }, cells) {
   const isWhole = from <= start && cells[0] === all[0];
   /** @type {Column[]} */
-  const columns = [{ offset: start, folded: isWhole ? 0 : (cells[0]?.offset ?? from) - start }];
+  const columns = [
+    { offset: start, folded: isWhole ? 0 : (cells[0]?.offset ?? (all.length > 0 ? end : from)) - start },
+  ];
   cells.forEach((cell, at) => {
     const next = cells[at + 1];
     const folded = cell.isMissing ? Infinity : (next?.offset ?? end) - cell.offset - 1;
@@ -69,7 +71,14 @@ function withFolds({ start, from = start, end, cells: all = [] }, cells) {
  * @type {(partition: Partition, width: number, cellWidth: number) => Column[]}
  */
 function columnsOf(partition, width, cellWidth) {
-  const { cells: all = [] } = partition;
+  const { cells: all = [], layout } = partition;
+  if (layout) {
+    const offsets = columnsOf(layout, width, cellWidth).flatMap((column) => (isCell(column) ? column.offset : []));
+    return withFolds(
+      partition,
+      all.filter(({ offset }) => offsets.includes(offset)),
+    );
+  }
   const room = Math.max(Math.floor(width / cellWidth), 1);
   const subjects = all.flatMap((cell, at) => (cell.isSubject ? at : [])).slice(0, room);
   const anchors = subjects.length > 0 ? subjects : [all.length - 1];
@@ -213,7 +222,8 @@ function rowView(log, partition, columns, options) {
     ? [label.name, ...label.lines, label.problem].filter(Boolean).join(', ')
     : t('partition {}', index);
   const marks = leader < 0 ? [] : [...marksOf(log, partition), ...(options.marks?.(index) ?? [])];
-  const widths = columns.map((column) =>
+  const shared = partition.layout ? columnsOf(partition.layout, options.width, options.cellWidth) : [];
+  const widths = (shared.length >= columns.length ? shared : columns).map((column) =>
     isCell(column) ? `minmax(0, ${options.cellWidth * 1.5}px)` : `${column.folded > 0 ? fold_width : 0}px`,
   );
   return h(
@@ -270,7 +280,7 @@ export function logPicture(log, options) {
   const cells = columns.flat().filter(isCell);
   const keysOf = (/** @type {Cell[]} */ some) => some.map(keyOf).filter(Boolean);
   const hues = huesOf(name, keysOf(cells), keysOf(cells.filter(({ isSubject }) => isSubject)));
-  const forRows = { ...options, hasLabels, hues, room: Math.floor((width - fold_width) / options.cellWidth) };
+  const forRows = { ...options, hasLabels, hues, width, room: Math.floor((width - fold_width) / options.cellWidth) };
   return h(
     'section',
     {
