@@ -95,15 +95,15 @@ def test_from_lab_up_to_a_passed_lab_with_the_keyboard_alone(lab, page):
     expect(page.locator("[role=log]")).to_have_text(re.compile(re.escape(MARKUP)))
     press(page, page.get_by_text("What rule 01.1 checks, and why"))
     expect(page.locator(".why p")).to_be_visible()
-    press(page, button(page, "Show hint 1 of 2"))
-    expect(page.get_by_text("Hint 1 of 2", exact=True)).to_be_focused()
+    press(page, button(page, "Show hint 1"))
+    expect(page.get_by_text("Hint 1", exact=True)).to_be_focused()
     expect(page.locator(".hint")).to_have_count(1)
     page.keyboard.press("h")
-    expect(page.locator(".hint[open]")).to_contain_text("Hint 2 of 2")
+    expect(page.locator(".hint[open]")).to_contain_text("Hint 2")
 
     (folder / "run").write_text(REFERENCE)
     page.keyboard.press("g")
-    expect(verdict(page)).to_contain_text("Passed: 6 of 6 rules")
+    expect(verdict(page)).to_contain_text("Passed")
     expect(page.get_by_role("region", name="Conversation")).to_contain_text("Produce cities[0]")
     expect(page.get_by_role("region", name="Runs").get_by_role("link")).to_have_text(
         [re.compile("Passed"), re.compile("Failed")]

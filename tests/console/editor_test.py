@@ -114,14 +114,14 @@ def test_from_lab_up_through_a_first_message_to_two_passed_labs(lab, page):
     )
     open_result(page)
     expect(page.get_by_role("log").locator("mark")).to_be_in_viewport()
-    expect(page.get_by_role("main")).not_to_contain_text(re.compile("02\\.1|Look at"))
+    expect(page.get_by_role("main")).not_to_contain_text(re.compile("02\\.1|Hint:"))
     page.get_by_role("link", name="Back to your program").click()
     button(page, "Whole text").click()
     page.get_by_role("article").get_by_role("button", name="Hint").click()
-    expect(page.get_by_role("region", name="Hints")).to_contain_text("Hint 1 of 3")
+    expect(page.get_by_role("region", name="Hints")).to_contain_text("Hint 1")
     type_file(page, SECOND)
     button(page, "Grade").click()
-    expect(verdict(page)).to_contain_text("Passed: 6 of 6 rules")
+    expect(verdict(page)).to_have_text("✓Passed")
     expect(done(page).locator("a.strong")).to_have_attribute("href", "/lab/04")
 
 

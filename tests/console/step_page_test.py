@@ -115,6 +115,7 @@ def test_a_finished_step_shows_the_end_of_its_run_and_starting_over_removes_the_
     step = region(page, "Step")
     expect(step.get_by_role("button", name="Grade")).to_be_visible()
     expect(step).not_to_contain_text("Click Grade")
+    expect(step.locator(".question:visible")).to_have_count(1)
     step.get_by_role("radio", name="No", exact=True).check()
     page.locator("button.grade").click()
     expect(step).to_contain_text("Step 1 is done")

@@ -32,7 +32,7 @@ export function findingView(finding, player, { hidesFix, isTask = false }) {
           { class: 'reasons' },
           fact(t('Expected'), finding.expected),
           fact(t('Saw'), saw),
-          fact(t('Look at'), adviceOf(finding, hidesFix)),
+          fact(t('Hint'), adviceOf(finding, hidesFix)),
         ),
     finding.bytes && h('pre', { class: 'bytes' }, finding.bytes),
     folding(

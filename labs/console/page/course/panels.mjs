@@ -131,7 +131,7 @@ export function hintsPanel(place, { hints: { length: read }, hint_count: count, 
     folding(
       { key: `${step} ${index} of ${read}`, class: 'hint' },
       index + 1 === read,
-      h('summary', null, t('Hint {} of {}', index + 1, count)),
+      h('summary', null, t('Hint {}', index + 1)),
       h('div', { class: 'article', lang: language }, body),
     );
   return (
@@ -151,7 +151,7 @@ export function hintsPanel(place, { hints: { length: read }, hint_count: count, 
             title: t('Hints have no penalty'),
             onclick: () => place.hint(),
           },
-          t('Show hint {} of {}', read + 1, count),
+          t('Show hint {}', read + 1),
         ),
     )
   );

@@ -69,14 +69,14 @@ function questionView(place, lab, asked) {
 }
 
 // Draws a step's questions. The last step also has those that come after it. An open question keeps
-// the following ones folded.
-/** @type {(place: LabPlace, lab: Lab, step: number) => unknown[]} */
-function questionsOf(place, lab, step) {
+// the following ones folded, and a form for answers.txt keeps all of them folded.
+/** @type {(place: LabPlace, lab: Lab, step: number, hasForm?: boolean) => unknown[]} */
+function questionsOf(place, lab, step, hasForm = false) {
   const offered = place.takesOrders && lab.folder ? lab.questions : [];
   const questions = offered.filter((asked) => Math.min(asked.step, lab.steps.length) === step);
   const open = questions.findIndex(({ chosen }) => chosen === null);
   return questions.map((asked, at) =>
-    open >= 0 && at > open
+    hasForm || (open >= 0 && at > open)
       ? h(
           'details',
           { key: `later ${asked.id}` },
@@ -151,6 +151,7 @@ function workView(place, lab, step) {
   const { steps, steps_done: done, next_graded_step: graded, wrong_answers: wrong } = lab;
   const current = place.cursor.current(lab);
   const hasForm = step === steps.findIndex((text) => text.includes(answers_file)) + 1;
+  const form = (hasForm || (step === current && wrong.length > 0)) && place.editor && answersForm(place.editor, wrong);
   const checks = checksOf(place, lab, step);
   const stage = place.stages[step];
   return [
@@ -162,8 +163,8 @@ function workView(place, lab, step) {
       step === current &&
       !/`\S*lab grade/.test(steps[step - 1]) &&
       h('p', { key: 'how', class: 'soft how' }, t('Click Grade to run your program and check this step.')),
-    questionsOf(place, lab, step),
-    (hasForm || (step === current && wrong.length > 0)) && place.editor && answersForm(place.editor, wrong),
+    form,
+    questionsOf(place, lab, step, Boolean(form)),
     stage &&
       h(
         'div',

@@ -12,11 +12,11 @@ const linked = (parts, player) => parts.map((part) => (typeof part === 'number'
   ? h('a', { class: 'link', href: `#f${part}`, 'aria-label': `frame ${part}`, onclick: player.follow(part) }, `${part}`)
   : `${part}`));
 
-function headline({ verdict, findings }, finding) {
+function headline({ verdict }, finding) {
   if (verdict.ended_early) return t('Failed: {}', verdict.headline);
   if (finding?.outcome === 'FAIL') return t('Failed: {}', finding.headline);
   if (finding) return finding.outcome === 'PASS' ? t('Passed: {}', finding.sentence) : t('Not decided: {}', finding.sentence);
-  if (verdict.outcome === 'PASS') return t('Passed: {} of {} rules', findings.length, findings.length);
+  if (verdict.outcome === 'PASS') return t('Passed');
   return t('Inconclusive: {}', verdict.trouble || t('the recording does not decide it'));
 }
 
@@ -61,7 +61,7 @@ export function reasons(finding, player, hidesFix) {
   return [h('dl', { class: 'reasons' },
     fact(t('Expected'), finding.expected),
     fact(t('Saw'), linked(finding.linked.saw, player)),
-    finding.outcome !== 'PASS' && fact(t('Look at'), adviceOf(finding, hidesFix)),
+    finding.outcome !== 'PASS' && fact(t('Hint'), adviceOf(finding, hidesFix)),
     fact(`◆ ${t('Planned by the lab')}`, finding.fault && linked(finding.linked.fault, player))),
   finding.bytes && h('pre', { class: 'bytes' }, finding.bytes)];
 }
