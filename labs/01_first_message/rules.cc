@@ -244,7 +244,7 @@ Finding nothing_else_changes(const Model& model) {
 }
 
 constexpr Rule lab_rules[] = {
-    {"01.1", msgid("the topic is created on purpose"),
+    {"01.1", msgid("your program creates the topic"),
      msgid("the topic was not created as the task says"),
      msgid("If a producer or consumer names a topic that does not exist, a broker with\n"
            "auto.create.topics.enable=true (the default) creates it, with default settings.\n"

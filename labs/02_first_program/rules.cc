@@ -225,8 +225,8 @@ constexpr Rule lab_rules[] = {
            "auto.offset.reset says. `latest` is the end of the partition, and the default of\n"
            "most clients. `earliest` is the first record, where franz-go starts by default."),
      group_reads},
-    {"02.4", msgid("every payment is handed on"),
-     msgid("the payments were not handed on as they are"),
+    {"02.4", msgid("every payment is sent to shipping"),
+     msgid("the payments did not reach shipping unchanged"),
      msgid("The broker sees which records it sent, but not whether your program looked at\n"
            "them. The payments are in no file. So a program that sends their values to\n"
            "`shipping` has read them."),

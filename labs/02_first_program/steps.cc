@@ -5,6 +5,7 @@
 #include "labs/02_first_program/rules.h"
 #include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/step_checks.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
@@ -41,7 +42,8 @@ Finding shipments_are_awaited(const Model& model) {
   for (const Record& shipment : shipments) {
     if (shipment.acks != 0 &&
         (shipment.answered_us == 0 || shipment.answered_us > exited->ended_us)) {
-      return lacking(msg("it exited before the response to frame {}", shipment.frame));
+      return lacking(msg("it exited before the broker confirmed them. Call {} to wait for that",
+                         terms::flush));
     }
   }
   return met_by(shipments);

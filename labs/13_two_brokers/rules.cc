@@ -349,7 +349,7 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"13.1", msgid("the topic has a replica on each broker"),
-     msgid("payments is not one partition with a copy on each broker"),
+     msgid("payments needs one partition, with a copy on each broker"),
      msgid("Each topic has a replication factor. With factor 1 there is one copy of each\n"
            "partition, however many brokers there are."),
      topic_has_two_replicas},

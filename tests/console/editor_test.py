@@ -95,7 +95,7 @@ def test_from_lab_up_through_a_first_message_to_two_passed_labs(lab, page):
     expect(page.get_by_role("link", name="Read notes/consumer.md")).to_be_visible()
     type_file(page, REFERENCE + "# my own line\n")
     page.keyboard.press("Control+Enter")
-    expect(done(page)).to_contain_text("Your program created a topic on purpose")
+    expect(done(page)).to_contain_text("Your program created a topic")
     page.get_by_role("link", name="What the broker saw").click()
     expect(page.locator(".recording")).to_contain_text("Fetch more-cities")
     expect(page.locator(".recording")).not_to_contain_text(re.compile("generation|seq|producer id|Commit|Join"))

@@ -79,7 +79,7 @@ def test_the_step_its_checks_and_20_lines_are_in_view_after_a_finished_step_and_
     press(page, button(page, "Go on to step 2"))
     expect(region(page, "Verdict")).to_contain_text("missing")
     press(page, button(page, "Step 4 .*"))
-    expect(page.get_by_role("heading", name="Pass them on")).to_be_visible()
+    expect(page.get_by_role("heading", name="Copy the other cities")).to_be_visible()
     press(page, button(page, "Back to step 2"))
     press(page, button(page, "More about this lab"))
     press(page, page.get_by_text("For your own editor"))

@@ -283,7 +283,7 @@ def test_the_language_is_chosen_by_option_or_environment(tmp_path):
         assert "Первое сообщение" in readme.read_text()
         shutil.rmtree(tmp_path / "work")
     assert "Подсказка 1 из" in kraftlab(tmp_path, "--lang", "ru", "hint", "01").stdout
-    assert "намеренно" in kraftlab(tmp_path, "explain", "01.1", "--lang", "ru").stdout
+    assert "ваша программа создаёт топик" in kraftlab(tmp_path, "explain", "01.1", "--lang", "ru").stdout
     untranslated = kraftlab(tmp_path, "start", "05", "--lang", "fr").stdout
     assert "Decode a partition" in untranslated and "Goal" in untranslated
     refused = kraftlab(tmp_path, "list", "--lang", "russian")

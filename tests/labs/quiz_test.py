@@ -169,7 +169,7 @@ def test_steps_of_release_0_6_get_checks_and_a_run_can_undo_one(course):
     assert "Step 1 is done" in said(course, "grade")
     course.write(FIRST_STEP.replace("--partitions 1", "--partitions 2"))
     graded = said(course, "grade")
-    assert "Step 1 no longer works" in graded and "✕ the topic is created on purpose: frame" in graded, graded
+    assert "Step 1 no longer works" in graded and "✕ your program creates the topic: frame" in graded, graded
     first, _, third, _ = course.json("GET", "/api/labs/01?lang=ru")["checklist"]
     assert first["state"] == "broken" and first["checks"][0]["detail"].startswith("кадр")
     assert [check["id"] for check in third["checks"]] == ["01.2", "01.3", "01.4"]

@@ -1,5 +1,5 @@
-"""Lab 01. Create the topic `cities` and write each line of $LAB_DATA/cities.txt to it. Then read the
-12 cities of the topic `more-cities`, and write them to `cities`, too."""
+"""Lab 01. Create the topic `cities` and write each line of $LAB_DATA/cities.txt to it.
+Then read the 12 cities of the topic `more-cities`, and write them to `cities`, too."""
 import os
 
 from confluent_kafka import Consumer, KafkaException, Producer
@@ -7,12 +7,12 @@ from confluent_kafka.admin import AdminClient, NewTopic
 
 
 def stop_on_error(error, _message):
-    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    """Gets each record's delivery report. flush() alone does not say that a write failed."""
     if error:
         raise KafkaException(error)
 
 
-BOOTSTRAP = os.environ["BOOTSTRAP"]
+BOOTSTRAP = os.environ["BOOTSTRAP"]  # the broker's address
 
 with open(os.environ["LAB_DATA"] + "/cities.txt", encoding="utf-8") as lines:
     cities = lines.read().splitlines()
@@ -20,12 +20,12 @@ with open(os.environ["LAB_DATA"] + "/cities.txt", encoding="utf-8") as lines:
 
 def create_topic():
     admin = AdminClient({"bootstrap.servers": BOOTSTRAP})
-    # TODO: admin.create_topics([NewTopic(...)]) returns at once; what does it return, and who waits?
+    # TODO: admin.create_topics(...) returns at once. Wait for its result.
 
 
 def write(names):
     producer = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
-    # TODO: one message for each name; and what has to happen before this function may return?
+    # TODO: one message for each name. Then wait until they are stored.
 
 
 def read_more_cities():

@@ -6,7 +6,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 
 
 def stop_on_error(error, _message):
-    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    """Gets each record's delivery report. flush() alone does not say that a write failed."""
     if error:
         raise KafkaException(error)
 

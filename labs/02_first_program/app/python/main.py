@@ -1,17 +1,17 @@
-"""Lab 02. Send the lines of $LAB_DATA/orders.txt to the topic `orders`. Then read the topic `payments` as
-the group `shop`, send the value of each payment to `shipping`, and commit how far you have read."""
+"""Lab 02. Send the lines of $LAB_DATA/orders.txt to the topic `orders`. Then read `payments`
+as the group `shop`, send each payment to `shipping`, and commit how far you have read."""
 import os
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
 
 
 def stop_on_error(error, _message):
-    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    """Gets each record's delivery report. flush() alone does not say that a write failed."""
     if error:
         raise KafkaException(error)
 
 
-BOOTSTRAP = os.environ["BOOTSTRAP"]
+BOOTSTRAP = os.environ["BOOTSTRAP"]  # the broker's address
 
 
 def send_orders():
@@ -20,7 +20,7 @@ def send_orders():
         for line in orders:
             pass  # TODO: producer.produce("orders", line.rstrip("\n"))
             while len(producer) >= 10_000:  # the queue is limited
-                producer.poll(0.1)
+                producer.poll(0.1)  # waits for delivery reports
     # TODO: what has to happen before this function may return?
 
 
@@ -29,14 +29,14 @@ def read_payments():
     consumer = Consumer({
         "bootstrap.servers": BOOTSTRAP,
         "group.id": "shop",
-        "enable.auto.commit": False,
+        "enable.auto.commit": False,  # only your own call commits
         "enable.partition.eof": True,  # poll() says when a partition's end is reached
         # TODO: where does a group start that has never read anything?
     })
-    # TODO: subscribe to payments, and poll until KafkaError._PARTITION_EOF. Send each message's value()
-    #   to shipping.
+    # TODO: subscribe to payments, and poll until KafkaError._PARTITION_EOF.
+    #   Send each message's value() to shipping.
 
-    # TODO 4: commit, once the payments are stored in shipping.
+    # TODO: commit, once the payments are stored in shipping.
     consumer.close()
 
 

@@ -1,17 +1,17 @@
-"""Lab 04. Send each order with its customer as key, so that a customer's orders keep their order;
-then send a receipt for each, with the place of the order."""
+"""Lab 04. Send each order with its customer as key, so that they stay in sequence.
+Then send a receipt for each order, with its partition and offset."""
 import os
 
 from confluent_kafka import KafkaException, Producer
 
 
 def stop_on_error(error, _message):
-    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    """Gets each record's delivery report. flush() alone does not say that a write failed."""
     if error:
         raise KafkaException(error)
 
 
-BOOTSTRAP = os.environ["BOOTSTRAP"]
+BOOTSTRAP = os.environ["BOOTSTRAP"]  # the broker's address
 receipts = []
 
 
@@ -30,7 +30,7 @@ with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as lines:
         # TODO: the key
         producer.produce("orders", order, on_delivery=report)
         while len(producer) >= 10_000:  # the queue is limited
-            producer.poll(0.1)
+            producer.poll(0.1)  # waits for delivery reports
 producer.flush()
 
 desk = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})

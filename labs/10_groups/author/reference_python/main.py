@@ -9,7 +9,7 @@ from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Produ
 
 
 def stop_on_error(error: KafkaError | None, _: Message) -> None:
-    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    """Gets each record's delivery report. flush() alone does not say that a write failed."""
     if error:
         raise KafkaException(error)
 

@@ -1,5 +1,5 @@
-"""Lab 13. Sends every line of $LAB_DATA/$STEP.txt to the topic `payments`. Both brokers must keep it, so that
-one of them may die."""
+"""Lab 13. Sends every line of $LAB_DATA/$STEP.txt to the topic `payments`.
+Both brokers must keep it, so that one of them may die."""
 import os
 import sys
 
@@ -7,7 +7,7 @@ from confluent_kafka import KafkaException, Producer
 
 
 def stop_on_error(error, _message):
-    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    """Gets each record's delivery report. flush() alone does not say that a write failed."""
     if error:
         raise KafkaException(error)
 
@@ -24,5 +24,5 @@ with open(f"{os.environ['LAB_DATA']}/{os.environ['STEP']}.txt", encoding="utf-8"
     for line in payments:
         producer.produce("payments", line.rstrip("\n"))
         while len(producer) >= 10_000:  # the queue is limited
-            producer.poll(0.1)
+            producer.poll(0.1)  # waits for delivery reports
 sys.exit(1 if producer.flush(60) else 0)
