@@ -65,8 +65,9 @@ def test_a_verdict_about_a_later_step_is_not_called_the_next_steps_problem(cours
     page.goto(f"{course.address}/lab/05?token={course.token}")
     expect(page.get_by_role("region", name="Done")).to_contain_text("Step 1 is done")
     button(page, "Go on to step 2").click()
-    expect(page.get_by_text("Finish step 2 first. The verdict below is about step 3.")).to_be_visible()
-    expect(verdict(page)).not_to_contain_text("Step 2")
+    expect(verdict(page)).to_contain_text("Step 2 is not done yet")
+    expect(page.get_by_role("list", name="Checks")).not_to_have_text(re.compile("batch to batch$"))
+    expect(verdict(page)).not_to_contain_text("is about this problem")
     expect(verdict(page).get_by_text("Expected")).to_be_hidden()
 
 

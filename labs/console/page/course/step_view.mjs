@@ -138,9 +138,13 @@ function checksOf(place, lab, step) {
   return checksView(
     checks.map((check) => {
       if (check.state !== 'not-met') return check;
-      if (isUntried && lab.wrong_answers.length === 0) return { ...check, state: 'not-reached', detail: '' };
       const found = findings.find(({ rule, saw }) => rule === check.id && saw === check.detail);
       const detail = (found && withoutFrames(found.linked.saw)) || check.detail;
+      if (isUntried && lab.wrong_answers.length === 0) {
+        // If the result is about a later step, only the check can say what this step lacks.
+        const isNeeded = lab.earlier_step_first && step === lab.steps_done + 1;
+        return { ...check, state: 'not-reached', detail: isNeeded ? detail : '' };
+      }
       return { ...check, detail: check.id === explained ? '' : detail };
     }),
   );
