@@ -116,7 +116,6 @@ Result<> write_binary_files(const fs::path& folder, const BinaryFiles& files) {
   return {};
 }
 
-// The run's folder with its data and the head of its evidence.
 // The console compares these versions with the editor's files, to tell when a result is out of date.
 nlohmann::json file_versions_of(const fs::path& solution) {
   constexpr uintmax_t source_bytes_max = 256U << 10U;  // The editor opens no larger file.
@@ -131,6 +130,7 @@ nlohmann::json file_versions_of(const fs::path& solution) {
   return versions;
 }
 
+// The run's folder with its data and the head of its evidence.
 Result<fs::path> prepare(const RunPlan& plan, const LabCode& lab, const RunData& data,
                          const std::string& id) {
   const fs::path folder = fs::absolute(plan.runs) / id;
