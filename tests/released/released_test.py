@@ -27,7 +27,7 @@ from support.traffic import QUIET
 # The labs whose task has changed since each release.
 CHANGED = {"fa72465": {"01", "02", "04", "05", "10", "11"}, "fa9b8ab": {"05", "06", "11", "12", "16", "19"}}
 CHANGED |= {"46df1b70": set(), "8912d473": set(), "33c8b48b": set(), "140a740f": set(), "51e2eab6": set()}
-CHANGED |= {"87a41619": set()}
+CHANGED |= {"87a41619": set(), "b3864004": set()}
 EARLIER = "an earlier version of the lab recorded this run"
 STATUS = {"PASS": 0, "FAIL": 1, "INCONCLUSIVE": 2}
 
