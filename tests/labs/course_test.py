@@ -75,7 +75,9 @@ def test_alternatives_cover_every_starter(folder, lab):
     needed = starters - {"spring"}  # it gets Java's text unless it has its own
     for file in [*folder.glob("README*.md"), *folder.glob("hints/*.md")]:
         for part in file.read_text().split("<!-- for all -->"):
-            named = set(" ".join(re.findall(r"(?m)^ *<!-- for (.*) -->$", part)).split())
+            words = " ".join(re.findall(r"(?m)^ *<!-- for (.*) -->$", part)).split()
+            named = set(words)
+            assert len(named) == len(words), f"{file}: a learner gets only the first alternative with their language"
             assert not named or needed <= named <= starters | {"kafka-python", "aiokafka"}, file
 
 
