@@ -35,6 +35,17 @@ def setting(page, name):
     return page.get_by_role("row").filter(has=page.get_by_role("rowheader", name=name, exact=True))
 
 
+def test_the_topics_own_settings_are_listed_first(console, new_page):
+    page = new_page()
+    page.goto(topic(console, "ordered", **{"segment.ms": "3600000"}) + "/config")
+    names = page.get_by_role("rowheader")
+    expect(names.nth(1)).to_have_text("cleanup.policy")
+    page.get_by_role("button", name="Reset").click()
+    expect(setting(page, "segment.ms")).to_contain_text("built in")
+    expect(page.get_by_role("button", name="Reset")).to_have_count(0)
+    expect(names.first).to_have_text("segment.ms")
+
+
 def test_setting_is_changed_and_reset_with_the_keyboard(console, new_page):
     page = new_page()
     page.goto(topic(console, "changed"))

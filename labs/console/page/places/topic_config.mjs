@@ -40,6 +40,8 @@ export default class TopicConfigPlace {
   refused = null;
   done = '';
   isBusy = false;
+  /** @type {string[] | undefined} The topic's own settings when the page opened. An edit moves no row. */
+  listedFirst;
 
   /**
    * @param {App} app
@@ -149,7 +151,10 @@ export default class TopicConfigPlace {
     if (!this.topic) return this.app.waiting(t('Loading the configuration …'));
     const { partitions, settings, internal } = this.topic;
     const own = settings.filter(({ source }) => source === 'topic');
-    const shown = settings.filter(({ name }) => name.includes(this.find.trim()));
+    const listedFirst = (this.listedFirst ??= own.map(({ name }) => name));
+    const shown = settings
+      .filter(({ name }) => name.includes(this.find.trim()))
+      .sort((one, other) => Number(listedFirst.includes(other.name)) - Number(listedFirst.includes(one.name)));
     this.canChange = this.app.console.read_only === false;
     return h(
       'main',
