@@ -259,10 +259,10 @@ def test_each_round_shows_what_librdkafka_reads(bench, name):
     picture(page, f"{name}-ending")
     SOLUTIONS[name](page)
     expect(page.locator(".plain.strong")).to_have_count(1)
-    for link in ("Read the note", "Open lab"):
+    for link in ("Read the note", "Related lab"):
         guide.get_by_role("link", name=link).click()
         whole = page.get_by_role("button", name="Whole text")
-        if link == "Open lab":
+        if link == "Related lab":
             whole.click()
         page.locator(f"a[href='/experiments/{name}']").first.click()
     guide.get_by_role("link", name="All experiments").click()

@@ -162,7 +162,7 @@ function endingView(guide, playground) {
         { class: 'ways' },
         guide.app.console.labs !== false && [
           h('a', { href: `/notes/${note}.md` }, t('Read the note')),
-          h('a', { href: `/lab/${lab}` }, t('Open lab {}', lab)),
+          h('a', { href: `/lab/${lab}` }, t('Related lab: {}', lab)),
         ],
         h('a', { href: '/experiments' }, t('All experiments')),
       ),

@@ -72,7 +72,7 @@ export const programFacts = ({ ending, program, first_error: { text, file, line 
   text && h('pre', { class: 'first-error' }, file && showsLine ? t('{}, line {}: {}', file, line, text) : text)];
 
 // Why a prediction was wrong, in a run that has passed.
-export const correctionOf = ({ correction }) => correction && t('This does not fail the lab: {}.', correction);
+export const correctionOf = ({ correction }) => correction && t('Your prediction was wrong, but that does not fail the lab: {}.', correction);
 
 export const hasFailed = (ending) => ['did-not-compile', 'could-not-start', 'crashed'].includes(ending);
 
