@@ -152,7 +152,7 @@ def test_each_save_is_graded_and_a_run_can_be_stopped(course, page):
     page.get_by_role("checkbox", name="on each save").check()
     expect(verdict(page)).to_contain_text("Failed:")
     (course.folder / "run").write_text(REFERENCE)
-    expect(verdict(page)).to_contain_text("Passed:")
+    expect(verdict(page)).to_contain_text(re.compile("^✓Passed(?!:)"))
     (course.folder / "run").write_text("#!/bin/sh\nsleep 100\n")
     button(page, "Stop").click()
     expect(verdict(page)).to_contain_text("Stopped")
@@ -173,7 +173,7 @@ def test_a_run_from_a_terminal_appears_and_a_missing_client_is_named(tmp_path, p
         expect(page.get_by_role("log")).to_contain_text("ModuleNotFoundError")
         (course.folder / "run").write_text(REFERENCE)
         assert kraftlab(tmp_path, "grade", "01").returncode == 0
-        expect(verdict(page)).to_contain_text("Passed:")
+        expect(verdict(page)).to_contain_text(re.compile("^✓Passed(?!:)"))
 
 
 @pytest.mark.long
