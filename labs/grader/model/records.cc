@@ -74,11 +74,16 @@ class LogFollower {
         takeovers.push_back(&event);
       }
     }
-    // A new leader may report its last replicated records just after it reports its new role. So
-    // its log end is read only after all reports have been collected.
+    // A new leader may report its last replicated records just after it reports its new role, and
+    // other nodes can handle requests in between. So its reports count until its own next request.
     for (const Event* event : takeovers) {
       const auto& reports = reports_[event->node];
-      const auto later = reports.upper_bound(event->after_frame);
+      uint64_t next_frame = event->after_frame + 1;
+      while (next_frame <= model.requests.size() &&
+             model.requests[next_frame - 1].node != event->node) {
+        ++next_frame;
+      }
+      const auto later = reports.lower_bound(next_frame);
       const int64_t end = later == reports.begin() ? 0 : std::prev(later)->second;
       losses_[{.node = event->node, .is_takeover = true, .first = end}] = event->after_frame;
     }

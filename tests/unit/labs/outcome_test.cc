@@ -96,6 +96,22 @@ TEST_F(ClosedOutcome, ANewLeaderHasWhatItReportsTogetherWithItsRole) {
   EXPECT_EQ(fate_with_log_end(0), Fate::Truncated);
 }
 
+TEST_F(ClosedOutcome, ANewLeadersReportsCountUntilItsOwnNextRequest) {
+  const auto fate_with_request_to = [&](int node) {
+    const kafka::TopicPartition partition{"out", 0};
+    history_.exchanges.clear();
+    node_ = 1;
+    produce("p", "out", {"a"});
+    node_ = node;
+    produce("p", "other", {"b"});
+    history_.events = {{now_us_, 2, kafka::evidence::LeaderState{partition, 2, 1}, 1},
+                       {now_us_, 2, kafka::evidence::LogState{partition, 1}, 2}};
+    return model_of(history_).records.at(0).fate;
+  };
+  EXPECT_EQ(fate_with_request_to(3), Fate::Stored);
+  EXPECT_EQ(fate_with_request_to(2), Fate::Truncated);
+}
+
 TEST_F(ClosedOutcome, OnlyCommitsThatTookEffectAreOutOfScope) {
   commit("p", "in", 0, 5, kafka::ErrorCode::UnknownMemberId);
   EXPECT_EQ(scoped({}).outcome, Outcome::Pass);
