@@ -250,7 +250,10 @@ def test_the_code_has_most_of_the_height_and_the_dividers_move(course, page):
         page.mouse.move(*target)
         page.mouse.up()
         page.reload()
+        # The result and the editor load separately, and each can move the next divider.
         expect(region(page, "Verdict")).to_be_visible()
+        expect(page.locator(".CodeMirror-line").first).to_be_visible()
+        page.evaluate("() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
         assert page.evaluate(is_small)
 
 
