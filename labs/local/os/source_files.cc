@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "broker/core/security/sha2.h"
-#include "protocol/wire.h"
+#include "protocol/record_batch.h"
 
 namespace kraftlab {
 namespace {
