@@ -15,7 +15,7 @@ if(KRAFTLAB_QUICK_BUILD AND NOT CMAKE_CXX_COMPILER AND "$ENV{CXX}" STREQUAL "")
   set(ENV{CXX} "${clang}")  # if it is empty, CMake takes the system's compiler
 endif()
 string(APPEND CMAKE_CXX_FLAGS_INIT " $ENV{CPPFLAGS}")  # CMake itself reads only CXXFLAGS
-project(kraftlab VERSION 0.9.0 LANGUAGES C CXX)
+project(kraftlab VERSION 0.10.0 LANGUAGES C CXX)
 
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)
