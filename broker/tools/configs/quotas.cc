@@ -51,14 +51,9 @@ std::string shown_value(double value) {
                                                    : fmt::format("{}", value);
 }
 
-}  // namespace
+using QuotaEntries = std::vector<DescribeClientQuotasResponse::EntryData>;
 
-bool have_quotas(const std::vector<ConfigEntity>& entities) {
-  return std::ranges::all_of(
-      entities, [](const ConfigEntity& entity) { return quota_type_of(entity.type) != nullptr; });
-}
-
-ToolResult<> describe_quotas(AdminClient& client, const std::vector<ConfigEntity>& entities) {
+ToolResult<QuotaEntries> quotas_of(AdminClient& client, const std::vector<ConfigEntity>& entities) {
   DescribeClientQuotasRequest request;
   request.strict = true;
   for (const ConfigEntity& entity : entities) {
@@ -73,8 +68,35 @@ ToolResult<> describe_quotas(AdminClient& client, const std::vector<ConfigEntity
   if (response.error_code != 0) {
     return std::unexpected(server_error(response.error_code, response.error_message));
   }
-  using Entries = std::vector<DescribeClientQuotasResponse::EntryData>;
-  for (const auto& entry : response.entries.value_or(Entries())) {
+  return response.entries.value_or(QuotaEntries());
+}
+
+// The broker ignores the removal of a quota that is not set, so only the tool can refuse it.
+ToolResult<> require_quotas(AdminClient& client, const std::vector<ConfigEntity>& entities,
+                            std::vector<std::string> keys) {
+  const QuotaEntries entries = TRY(quotas_of(client, entities));
+  for (const auto& entry : entries) {
+    for (const auto& value : entry.values) {
+      std::erase(keys, value.key);
+    }
+  }
+  if (keys.empty()) {
+    return {};
+  }
+  return tool_failure(exception_of(ErrorCode::InvalidConfig),
+                      fmt::format("Invalid config(s): {}", fmt::join(keys, ",")));
+}
+
+}  // namespace
+
+bool have_quotas(const std::vector<ConfigEntity>& entities) {
+  return std::ranges::all_of(
+      entities, [](const ConfigEntity& entity) { return quota_type_of(entity.type) != nullptr; });
+}
+
+ToolResult<> describe_quotas(AdminClient& client, const std::vector<ConfigEntity>& entities) {
+  const QuotaEntries entries = TRY(quotas_of(client, entities));
+  for (const auto& entry : entries) {
     std::vector<std::string> values;
     for (const auto& value : entry.values) {
       values.push_back(fmt::format("{}={}", value.key, shown_value(value.value)));
@@ -86,6 +108,9 @@ ToolResult<> describe_quotas(AdminClient& client, const std::vector<ConfigEntity
 
 ToolResult<> alter_quotas(AdminClient& client, const std::vector<ConfigEntity>& entities,
                           const QuotaChanges& changes) {
+  if (!changes.remove.empty()) {
+    TRY(require_quotas(client, entities, changes.remove));
+  }
   AlterClientQuotasRequest request;
   auto& entry = request.entries.emplace_back();
   for (const ConfigEntity& entity : entities) {
