@@ -388,6 +388,8 @@ def deleting_groups_and_offsets(scene):
     scene.ask("left", scene.fetch_request(), 9)
     scene.stable_member(name="connect", type="connect", protocols=("compatible",))
     forget("of connect workers", "connect", (t, (1,)))
+    # All scenes share the group without a name, so this commit makes sure that it exists.
+    scene.main.ask(scene.commit_request(t, {0: 1}, name=None), 9)
     for version in range(0, 3):
         scene.ask("delete", groups.DeleteGroupsRequest(
             groups_names=[scene.group(), scene.group("none"), scene.group("none"), ""]), version)
