@@ -16,7 +16,6 @@
 #include "labs/local/os/source_files.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
-#include "protocol/record_batch.h"
 #include "protocol/wire.h"
 
 namespace kraftlab::console {
@@ -32,8 +31,8 @@ struct WorkFile {
 };
 
 std::string why_not_editable(const std::string& text) {
-  if (text.size() > work_file_bytes_max) {
-    return fmt::format("it is longer than {} KiB", work_file_bytes_max >> 10);
+  if (text.size() > source_file_bytes_max) {
+    return fmt::format("it is longer than {} KiB", source_file_bytes_max >> 10);
   }
   return text.contains('\0') || !kafka::is_utf8(text) ? "it is not text in UTF-8" : "";
 }
@@ -49,7 +48,7 @@ WorkFile work_file_at(const fs::path& path) {
   if (fstat(file.get(), &status) != 0 || !S_ISREG(status.st_mode)) {
     return {.why_not = "it is not a regular file"};
   }
-  std::string text(work_file_bytes_max + 1, '\0');
+  std::string text(source_file_bytes_max + 1, '\0');
   size_t size = 0;
   for (ssize_t more = 0; (more = read(file.get(), &text[size], text.size() - size)) != 0;) {
     if (more < 0) {
@@ -145,7 +144,7 @@ json save_work_file(const fs::path& folder, const json& wanted) {
     throw Refusal(403, "only a file inside the lab's folder can be saved");
   }
   if (const std::string why_not = why_not_editable(text); !why_not.empty()) {
-    throw Refusal(text.size() > work_file_bytes_max ? 413 : 400,
+    throw Refusal(text.size() > source_file_bytes_max ? 413 : 400,
                   fmt::format("{} is not saved: {}", name, why_not), "use your own editor");
   }
   if (!fs::is_directory(folder)) {

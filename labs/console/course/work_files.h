@@ -14,7 +14,6 @@
 
 namespace kraftlab::console {
 
-inline constexpr size_t work_file_bytes_max = 256 << 10;
 inline constexpr size_t work_files_max = 40;
 
 // Returns `files`, and the number of `omitted` ones. Each file has `name`, and either `text` and

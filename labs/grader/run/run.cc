@@ -118,12 +118,11 @@ Result<> write_binary_files(const fs::path& folder, const BinaryFiles& files) {
 
 // The console compares these versions with the editor's files, to tell when a result is out of date.
 nlohmann::json file_versions_of(const fs::path& solution) {
-  constexpr uintmax_t source_bytes_max = 256U << 10U;  // The editor opens no larger file.
   nlohmann::json versions = nlohmann::json::object();
   for (const std::string& name : source_files_in(solution)) {
     const fs::path file = solution / name;
     if (std::error_code unreadable; fs::is_regular_file(fs::symlink_status(file, unreadable)) &&
-                                    fs::file_size(file, unreadable) <= source_bytes_max) {
+                                    fs::file_size(file, unreadable) <= source_file_bytes_max) {
       versions[name] = version_of_text(read_file(file));
     }
   }

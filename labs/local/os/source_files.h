@@ -1,11 +1,15 @@
 // The files of a learner's project, without what its build tools make or fetch.
 #pragma once
 
+#include <cstddef>
 #include <filesystem>
 #include <string>
 #include <vector>
 
 namespace kraftlab {
+
+// The console's editor opens no larger file, and a run records the version of none.
+inline constexpr size_t source_file_bytes_max = 256 << 10;
 
 // Returns relative paths: those directly in the folder first, and then level by level. It enters no
 // hidden folder, and none through a link. In a very large tree, the deepest folders are left out.
