@@ -69,6 +69,13 @@ def test_an_edited_file_compiles_alone_with_warnings_and_an_update_in_its_unit(p
     assert sorted(project.build()[0]) == [unit, "part_1"]
 
 
+def test_a_file_with_the_name_of_its_target_compiles_alone(project):
+    project.edit("broker/core/core.cc")
+    project.build()
+    project.edit("broker/core/core.cc")
+    assert sorted(project.build()[0]) == ["core", "core_unit"]
+
+
 def test_a_build_keeps_its_preset_and_each_preset_has_its_compiler(project):
     def command_after(*words):
         project.lab(*words)
