@@ -19,7 +19,7 @@ void put_answer(TransactionResponse& response, ErrorCode error, const ProducerId
       response);
 }
 
-size_t bytes_of(std::string_view transactional_id, const Transaction& transaction) {
+size_t transaction_bytes(std::string_view transactional_id, const Transaction& transaction) {
   size_t bytes = transactional_id_bytes + 2 * transactional_id.size();
   for (const auto& [topic, indexes] : transaction.partitions) {
     bytes += transaction_topic_bytes + topic.size() + indexes.size() * transaction_partition_bytes;
@@ -46,7 +46,7 @@ void TransactionShard::apply(const TransactionRecord& record, TimeMs now_ms,
     return resize(entry.charge, 0);
   }
   entry.transaction = *record.transaction;
-  resize(entry.charge, bytes_of(record.transactional_id, entry.transaction));
+  resize(entry.charge, transaction_bytes(record.transactional_id, entry.transaction));
   const Transaction& transaction = entry.transaction;
   if (transaction.state == TransactionState::Ongoing &&
       transaction.timeout_ms != never_times_out_ms) {
@@ -183,7 +183,7 @@ void TransactionShard::init_producer(const std::string& transactional_id,
     ruling = rule_init_producer(*known, at, request);
   } else if (at.busy) {
     ruling.error = ErrorCode::ConcurrentTransactions;
-  } else if (!limit().admits(from, nullptr, bytes_of(transactional_id, {}))) {
+  } else if (!limit().admits(from, nullptr, transaction_bytes(transactional_id, {}))) {
     ruling.error = ErrorCode::CoordinatorNotAvailable;
   } else {
     ruling = rule_first_producer(at, request);
