@@ -260,6 +260,7 @@ struct NodeParts : public RequestSink {
   void open_later(const TopicIdPartition& partition);
   void remove_log(const Unpublished& removed);
   void remove_unpublished_logs();
+  void give_up_lost_leaderships(const TopicImage& topic);
   void reload_configs(const MetadataDelta& delta);
   void remove_topics(const MetadataDelta& delta);
   Result<> apply_partition(const TopicImage& topic, int32_t index);

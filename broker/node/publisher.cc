@@ -253,6 +253,18 @@ void NodeParts::open_later(const TopicIdPartition& partition) {
   unopened_.insert(partition);
 }
 
+// This precedes a new configuration. With a lower min.insync.replicas, a deposed leader would commit
+// records that its successor lacks.
+void NodeParts::give_up_lost_leaderships(const TopicImage& topic) {
+  for (int32_t index = 0; index < static_cast<int32_t>(topic.partitions.size()); ++index) {
+    const Partition* partition = replicas.find(topic.id, index);
+    if (partition != nullptr && partition->is_leader() &&
+        topic.partition(index)->leader != config.node_id) {
+      apply_change({topic.id, index});
+    }
+  }
+}
+
 void NodeParts::reload_configs(const MetadataDelta& delta) {
   const MetadataImage& image = metadata.kraft().image();
   const std::string own_id = std::to_string(config.node_id);
@@ -280,6 +292,7 @@ void NodeParts::reload_configs(const MetadataDelta& delta) {
     replicas.for_each([](Partition& partition) { partition.note_moved(); });
   }
   const auto reload = [&](const TopicImage& topic) {
+    give_up_lost_leaderships(topic);
     if (TopicReplicas* known = replicas.find_topic(topic.id)) {
       set_topic_config(*known, image, config, now_ms);
     }

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/core/controller/image.h"
+#include "protocol/api/44_incremental_alter_configs.h"
 #include "protocol/api/45_alter_partition_reassignments.h"
 #include "tests/sim/dynamic_settings/trial.h"
 
@@ -117,6 +118,32 @@ TEST_F(CurrentLeader, IsNamedToAProducerByABrokerWithoutAReplica) {
   for (const int16_t version : {int16_t{10}, ProduceRequest::max_version}) {  // by name, and by id
     expect_new_leader(trial_.socket().ask<ProduceResponse>(trial_.produce_request(batch), version));
   }
+}
+
+// Broker 1 reads in one step that broker 2 has taken over, and that one replica is now enough.
+TEST_F(TwoBrokers, ADeposedLeaderCommitsNothingByALaterMinIsr) {
+  const auto cut_off_from = [this](Machine other) {
+    script().wire.cut(1, other);
+    script().wire.cut(other, 1);
+  };
+  const auto partition = [this] { return trial_.node(3).image().partition(topic_name, 0); };
+  ASSERT_TRUE(script().alter_configs(ConfigResourceType::Topic, topic_name,
+                                     {{"min.insync.replicas", "2"}}));
+  cut_off_from(2);
+  trial_.append({});
+  ASSERT_TRUE(trial_.within(60'000, [&] { return partition()->isr.size() == 1; }));
+  cut_off_from(3);
+  ASSERT_TRUE(trial_.within(Script::patience_ms, [&] { return partition()->leader == 2; }));
+  const IncrementalAlterConfigsRequest lower{
+      .resources = {{static_cast<int8_t>(ConfigResourceType::Topic),
+                     topic_name,
+                     {{"min.insync.replicas", 0, "1"}}}}};
+  ASSERT_EQ(script().call<IncrementalAlterConfigsResponse>(2, lower)->responses.at(0).error_code, 0);
+  script().wire.heal(1, 3);
+  script().wire.heal(3, 1);
+  ASSERT_TRUE(trial_.within(Script::patience_ms, [this] { return !trial_.replica().is_leader(); }));
+  EXPECT_EQ(trial_.log().log_end_offset(), 1);
+  EXPECT_EQ(trial_.replica().high_watermark(), 0);
 }
 
 // Nobody has asked the coordinator about these batches, and INVALID_TXN_STATE would end the producer.
