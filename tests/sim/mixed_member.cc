@@ -214,6 +214,8 @@ void SimMixedMember::sync(const JoinGroupResponse& joined) {
   request.protocol_name = assignor;
   const size_t members = joined.members.size();  // 0 for all but a leader
   const bool is_arbitrary = members > 0 && is_restless_ && world_.one_in(2);
+  // A static leader that returns to a stable group keeps what its earlier process has assigned.
+  const bool may_be_arbitrary = is_arbitrary || joined.skip_assignment;
   for (size_t i = 0; i < members; ++i) {
     request.assignments.push_back(
         {joined.members[i].member_id, assignment_for(i, members, is_arbitrary)});
@@ -226,7 +228,7 @@ void SimMixedMember::sync(const JoinGroupResponse& joined) {
         }
         note_renewed(heartbeat);
         life_.must_join = false;
-        life_.gave_arbitrary_assignment = is_arbitrary;
+        life_.gave_arbitrary_assignment = may_be_arbitrary;
         if (members > 0) {
           group_.has_arbitrary_assignment = is_arbitrary;
         }
