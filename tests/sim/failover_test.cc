@@ -138,7 +138,8 @@ TEST_F(TwoBrokers, ADeposedLeaderCommitsNothingByALaterMinIsr) {
       .resources = {{static_cast<int8_t>(ConfigResourceType::Topic),
                      topic_name,
                      {{"min.insync.replicas", 0, "1"}}}}};
-  ASSERT_EQ(script().call<IncrementalAlterConfigsResponse>(2, lower)->responses.at(0).error_code, 0);
+  ASSERT_EQ(script().call<IncrementalAlterConfigsResponse>(2, lower)->responses.at(0).error_code,
+            0);
   script().wire.heal(1, 3);
   script().wire.heal(3, 1);
   ASSERT_TRUE(trial_.within(Script::patience_ms, [this] { return !trial_.replica().is_leader(); }));
