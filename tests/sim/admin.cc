@@ -306,7 +306,10 @@ void SimAdmin::stop() {
       resource.configs.push_back({std::string(setting.name), set_operation, "1000000000"});
     }
   }
-  after(retry_ms, [this, resource] { alter(some_broker(), resource, [this] { stop(); }); });
+  // A change that is still under way could set a throttle again, so the last change waits for it.
+  after(retry_ms, [this, resource] {
+    changes_under_way_ > 0 ? stop() : alter(some_broker(), resource, [this] { stop(); });
+  });
 }
 
 // A value that is refused would test nothing.
@@ -315,10 +318,12 @@ void SimAdmin::alter(int32_t broker, IncrementalAlterConfigsRequest::AlterConfig
   const std::string what = "the change of " + resource.configs.front().name;
   IncrementalAlterConfigsRequest request;
   request.resources.push_back(std::move(resource));
+  changes_under_way_ += 1;
   ask<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
       broker, request,
       [this, what,
        on_failure = std::move(on_failure)](const Result<IncrementalAlterConfigsResponse>& answer) {
+        changes_under_way_ -= 1;
         const auto error = answer ? static_cast<ErrorCode>(answer->responses.at(0).error_code)
                                   : answer.error().code;
         if (error == ErrorCode::InvalidConfig || error == ErrorCode::InvalidRequest) {

@@ -61,6 +61,7 @@ class SimAdmin final : public SimClient {
   int last_topic_ = 0;
   bool keeps_moving_ = false;
   bool has_cleaner_ = true;
+  int changes_under_way_ = 0;  // of settings
   bool stopped_ = false;
 };
 
