@@ -54,7 +54,7 @@ void SimLimitFiller::fill() {
     id = draw_id(world_, "producer", 24, 3'000);
   } else if (!commits_offsets_ || world_.one_in(2)) {
     send = &SimLimitFiller::alter_share_offsets;
-    id = draw_id(world_, "share", 12, 3'000);
+    id = draw_id(world_, "share", 12, 1'000);
   }
   accepted_.contains(id) ? continue_after(id, true) : (this->*send)(id);
 }

@@ -100,7 +100,7 @@ std::vector<Scenario> unpinned_scenarios() {
        15},
       {"full-coordinators",
        scripted("two-brokers", {at_second(9, Stop, 1, 3)}, use_small_limits),
-       {GroupsLoadAboveLimit, GroupLimitRefuses},
+       {GroupsLoadAboveLimit, GroupLimitRefuses, ShareLimitRefuses},
        14},
       {"lost-broker", lost_broker, {GroupsLoadBelowMinIsr, MinIsrLoweredForWaitingRecords}},
   };
