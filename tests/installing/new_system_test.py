@@ -36,6 +36,17 @@ FIRST_STEPS = """
     $kraftlab grade 01
     $kraftlab down
 """
+DRILL = """
+    . venv/bin/activate && cd kafka
+    kraftlab drill start porto
+    eval "$(kraftlab env)"
+    if kraftlab drill check; then exit 1; fi
+    eval "$(kraftlab drill review --give-up --json | python -c 'import json, sys
+[repair] = [section for section in json.load(sys.stdin)["sections"] if section["id"] == "repair"]
+print(*repair["commands"], sep=";")')"
+    timeout 120 sh -c 'until kraftlab drill check; do :; done'
+    kraftlab drill end
+"""
 # A broker fetches its keys by HTTPS (libcurl), kcat uses it, a tool prepares Kerberos, and a teacher opens an archive.
 WITH_SYSTEM_LIBRARIES = f"""
     PATH=$root/build/kafka/bin:$PATH url=https://127.0.0.1:8443/jwks.json
@@ -135,6 +146,7 @@ def test_the_wheel(system, release):
     take_first_steps(system, "/home/learner/venv/bin/kraftlab")
     assert "  kraftlab start 01" in system.as_learner(". venv/bin/activate; kraftlab")
     assert "python -m kraftlab start 01" in system.as_learner("venv/bin/python -m kraftlab")
+    system.as_learner(DRILL)
 
     subprocess.run([sys.executable, "-m", "pip", "download", "-q", "-d", system.root / "tmp", "pytest"], check=True)
     own_test = "def test_new(kafka_broker): assert kafka_broker.requests('Produce') == []"
