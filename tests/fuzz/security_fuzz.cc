@@ -77,8 +77,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       log_in_with("SCRAM-SHA-256", input);
       break;
     case 2:
-      if (const auto module = parse_jaas_module(input, ignore)) {
-        require(!parse_jaas_file(input, {}, ignore), "a module alone is taken for a file", "JAAS");
+      // For Java, a single / begins a comment. So a module that gets a warning may also be a file.
+      if (bool warned = false; parse_jaas_module(input, [&](const auto&) { warned = true; })) {
+        require(warned || !parse_jaas_file(input, {}, ignore), "a module alone is taken for a file",
+                "JAAS");
       } else if (const auto file = parse_jaas_file(input, {{"a", "b"}}, ignore); !file) {
         const std::string& why = file.error().message;
         require(why.starts_with("line ") || why.starts_with("option "), "an error has no place",
