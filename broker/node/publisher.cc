@@ -253,8 +253,8 @@ void NodeParts::open_later(const TopicIdPartition& partition) {
   unopened_.insert(partition);
 }
 
-// This precedes a new configuration. With a lower min.insync.replicas, a deposed leader would commit
-// records that its successor lacks.
+// A deposed leader must become a follower before the topic's new configuration applies. Otherwise, a
+// lower min.insync.replicas would let it commit records that its successor lacks.
 void NodeParts::give_up_lost_leaderships(const TopicImage& topic) {
   for (int32_t index = 0; index < static_cast<int32_t>(topic.partitions.size()); ++index) {
     const Partition* partition = replicas.find(topic.id, index);

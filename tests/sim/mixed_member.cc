@@ -55,7 +55,7 @@ void SimMixedMember::continue_after(int64_t ms) {
       leave();
     } else if (!life_.is_classic) {
       consumer_heartbeat();
-    } else if (life_.must_join || (life_.gave_arbitrary_assignment && !is_restless_)) {
+    } else if (life_.must_join || (life_.may_have_assigned_arbitrarily && !is_restless_)) {
       join();
     } else {
       classic_heartbeat();
@@ -228,7 +228,7 @@ void SimMixedMember::sync(const JoinGroupResponse& joined) {
         }
         note_renewed(heartbeat);
         life_.must_join = false;
-        life_.gave_arbitrary_assignment = may_be_arbitrary;
+        life_.may_have_assigned_arbitrarily = may_be_arbitrary;
         if (members > 0) {
           group_.has_arbitrary_assignment = is_arbitrary;
         }

@@ -47,7 +47,7 @@ class SimMixedMember final : public SimClient {
     std::string member_id = {};
     int32_t epoch = 0;  // or generation
     bool must_join = true;
-    bool gave_arbitrary_assignment = false;
+    bool may_have_assigned_arbitrarily = false;
     Uuid topic_id = {};
     std::set<int32_t> owned = {};
   };

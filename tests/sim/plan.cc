@@ -136,7 +136,7 @@ ClusterPlan draw_cluster(Random& draw, const std::string& shape, bool power_loss
   if (draw.below(2) == 0) {  // so that something happens to a replica while it moves
     p["replica.alter.log.dirs.io.max.bytes.per.second"] = std::to_string(between(500, 20'000));
   }
-  if (draw.below(2) == 0) {  // A node keeps 64 in reserve, and may need 150 for its usual connections.
+  if (draw.below(2) == 0) {  // A node keeps 64 in reserve, and has about 100 connections at its peak.
     plan.descriptor_limit = static_cast<size_t>(between(220, 320));
   }
   draw_snapshots(draw, p);

@@ -8,7 +8,7 @@
 
 namespace kraftlab {
 
-// The console's editor opens no larger file, and a run records the version of none.
+// The console's editor does not open a larger file, and a graded run does not record its version.
 inline constexpr size_t source_file_bytes_max = 256 << 10;
 
 // Returns relative paths: those directly in the folder first, and then level by level. It enters no
