@@ -2,6 +2,7 @@
 
 import os
 import random
+import signal
 import zlib
 from pathlib import Path
 
@@ -11,6 +12,11 @@ from support import nodes
 from support.java_tools import JavaTools
 
 os.environ["KRAFTLAB_LOG_FILE"] = ""  # all nodes share one tree, and each test keeps its nodes' output
+
+# A run in the background ignores these signals. Its children would inherit that, but they do not inherit a handler.
+for number in (signal.SIGINT, signal.SIGHUP):
+    if signal.getsignal(number) == signal.SIG_IGN:
+        signal.signal(number, lambda *_: None)
 
 pytest_plugins = ["support.data_folders", "support.kafka_side", "support.long_tests", "support.scheduling"]
 ON_THE_OPTIMIZED_BROKER = ("clients/", "faults/")

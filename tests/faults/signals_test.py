@@ -31,15 +31,9 @@ def admin(node):
     return AdminClient({"bootstrap.servers": node.bootstrap, **QUIET})
 
 
-def heard():
-    """In the child: a shell that runs tests in the background has some of them ignored."""
-    for ending in ENDINGS:
-        signal.signal(ending, signal.SIG_DFL)
-
-
 def console(node, tool, topic, *arguments, **options):
     command = [nodes.dist() / f"bin/kafka-console-{tool}.sh", "--bootstrap-server", node.bootstrap, "--topic", topic]
-    return subprocess.Popen([*command, *arguments], preexec_fn=heard, **options)
+    return subprocess.Popen([*command, *arguments], **options)
 
 
 def produce(node, topic, lines):
@@ -73,8 +67,7 @@ def inherited(number, action):
 
 def test_a_lost_terminal_stops_the_broker_cleanly_and_one_of_nohup_goes_on(tmp_path):
     broker = nodes.Kraftlab(tmp_path / "heard")
-    with inherited(signal.SIGHUP, signal.SIG_DFL):
-        broker.start()
+    broker.start()
     assert broker.end(signal.SIGHUP, 10) == 0
     assert (broker.data / ".kafka_cleanshutdown").exists()
     assert "due to signal SIGHUP" in broker.log_text()
@@ -91,7 +84,7 @@ def test_a_broker_that_is_still_starting_heeds_a_signal(tmp_path):
     """Also as the first process of a container, for which no signal has a default."""
     properties = tmp_path / "server.properties"
     os.mkfifo(properties)  # whoever reads it waits
-    process = subprocess.Popen([nodes.dist() / "bin/kafka-server-start.sh", properties], preexec_fn=heard)
+    process = subprocess.Popen([nodes.dist() / "bin/kafka-server-start.sh", properties])
     with open(properties, "wb"):  # opened once the broker has opened it, too
         process.terminate()
         assert process.wait(10) == 128 + signal.SIGTERM
@@ -116,7 +109,6 @@ def test_a_consumer_whose_terminal_is_closed_leaves_its_group(node, admin):
     server, terminal = pty.openpty()
 
     def take_terminal():
-        heard()
         os.setsid()
         fcntl.ioctl(terminal, termios.TIOCSCTTY, 0)
 

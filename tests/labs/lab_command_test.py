@@ -57,11 +57,8 @@ def test_an_interrupted_grade_leaves_no_process_behind(name, tmp_path):
     # SIGKILL gives no chance to end what the learner's program has started.
     started(tmp_path, f"#!/bin/sh\n{'exec ' if name == 'SIGKILL' else ''}{child} 60\n")
     number = getattr(signal, name)
-    heard = [] if name == "SIGKILL" else [number]  # tests in the background may ignore SIGINT
     with subprocess.Popen([BUILD / "kraftlab", "grade", "01"], env=environment_of(tmp_path),
-                          stdout=subprocess.DEVNULL,
-                          preexec_fn=lambda: [signal.signal(one, signal.SIG_DFL) for one in heard]
-                          ) as grading:
+                          stdout=subprocess.DEVNULL) as grading:
         wait_until(lambda: any(str(child) in words for words in left_behind(tmp_path)), "the program runs")
         assert any("server.properties" in words for words in left_behind(tmp_path))
         grading.send_signal(number)

@@ -183,7 +183,6 @@ def watching(state):
     environment = environment_of(state)
     pid, descriptor = pty.fork()
     if pid == 0:
-        signal.signal(signal.SIGINT, signal.SIG_DFL)  # a run in the background ignores it
         os.execve(BUILD / "kraftlab", ["kraftlab", "watch"], environment)
     try:
         yield Terminal(pid, descriptor)

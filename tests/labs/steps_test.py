@@ -121,7 +121,6 @@ def test_a_tick_comes_before_the_verdict_and_stays_if_the_run_is_stopped(tmp_pat
     [program] = tmp_path.glob("**/28-router/main.py")
     program.write_text((folder / "author/reference_python/main.py").read_text())
     command, pipes = [BUILD / "kraftlab", "grade", "28"], {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-    command = ["env", "--default-signal=INT", *command]  # a test in the background ignores it
     with subprocess.Popen(command, env=environment_of(tmp_path), text=True, **pipes) as grade:
         assert any("✓ Step 1 is done" in line for line in grade.stdout)
         grade.send_signal(signal.SIGINT)

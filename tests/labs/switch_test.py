@@ -64,7 +64,7 @@ def held_after_node_1(lab, folder, *words):
             yield one, pipe
         finally:
             with contextlib.suppress(ProcessLookupError):
-                os.killpg(one.pid, signal.SIGTERM)  # a test in the background inherits that SIGINT is ignored
+                os.killpg(one.pid, signal.SIGTERM)
             one.communicate()
     pipe.unlink(missing_ok=True)
 
