@@ -66,9 +66,9 @@ class Clients:
         usual = {"group_id": GROUP, "auto_offset_reset": "earliest", "enable_auto_commit": False}
         with contextlib.closing(self.make("Consumer", **usual | settings)) as consumer:
             consumer.subscribe(list(topics))
-            if not self.is_c:
-                # Without metadata it joins twice, and hangs if a poll times out during the second join.
-                consumer.partitions_for_topic(topics[0])
+            # Without metadata, kafka-python joins twice, and hangs if a poll times out during the second join.
+            if not self.is_c and not consumer.partitions_for_topic(topics[0]):
+                consumer.end_offsets([kafka.TopicPartition(topics[0], 0)])  # waits until the broker has created it
             yield consumer
 
     def poll(self, consumer: Any) -> int:
