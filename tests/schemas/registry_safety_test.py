@@ -6,7 +6,7 @@ import json
 import random
 import signal
 import sys
-import time
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -153,28 +153,33 @@ def test_a_text_that_was_stored_earlier_keeps_its_id(kind, sent, query, text, no
         assert registry.ask("GET", "/subjects/a/versions") == [1]
 
 
-def register_under_kills(node, registries, seconds, kills_broker):
-    """Returns the answered (subject, number, id)."""
-    until = time.monotonic() + seconds
+def register_under_kills(node, registries, kills_broker):
+    """Returns the answered (subject, number, id). Twenty of them precede each kill."""
+    answered, done = [], threading.Event()
 
     def client(seed):
-        chance, answered = random.Random(seed), []
-        while time.monotonic() < until:
+        chance = random.Random(seed)
+        while not done.is_set():
             subject, number = f"s{chance.randrange(5)}", chance.randrange(1_000_000)
             with contextlib.suppress(OSError, http.client.HTTPException):  # it was killed
                 answered.append((subject, number, chance.choice(registries).register(subject, numbered(number))))
-        return answered
 
     with ThreadPoolExecutor(6) as pool:
         clients = [pool.submit(client, seed) for seed in range(6)]
-        for turn in range(6):
-            time.sleep(seconds / 8)
-            if turn == 3 and kills_broker:
-                node.kill()
-                node.start()
-            else:
-                registries[turn % 2].restart()
-        return [one for done in clients for one in done.result()]
+        try:
+            for turn in range(6):
+                count = len(answered) + 20
+                wait_until(lambda count=count: len(answered) >= count, "twenty more schemas are registered")
+                if turn == 3 and kills_broker:
+                    node.kill()
+                    node.start()
+                else:
+                    registries[turn % 2].restart()
+        finally:
+            done.set()
+            for one in clients:
+                one.result()
+    return answered
 
 
 @pytest.mark.parametrize("kind", [nodes.Kraftlab, pytest.param(nodes.ApacheKafka, marks=pytest.mark.long)])
@@ -185,12 +190,12 @@ def test_two_registries_that_are_killed_agree_on_every_id(kind, tmp_path):
         Registry(node.bootstrap, tmp_path, **settings) as one,
         Registry(node.bootstrap, tmp_path, **settings) as other,
     ):
-        answered = register_under_kills(node, [one, other], 3, kills_broker=kind is nodes.Kraftlab)
+        answered = register_under_kills(node, [one, other], kills_broker=kind is nodes.Kraftlab)
         one.restart()
         listed = one.ask("GET", "/schemas")
         assert listed == other.ask("GET", "/schemas")
         have = {(each["subject"], int(json.loads(each["schema"])["name"][1:]), each["id"]) for each in listed}
-        assert len(answered) > 20 and set(answered) <= have
+        assert set(answered) <= have
         assert len({number for _, number, _ in have}) == len({schema_id for *_, schema_id in have})
         keys = [key for key, _ in stored(node)]
         assert len(keys) == len(set(keys)), "a record that lost its race is in the topic"
