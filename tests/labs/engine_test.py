@@ -15,7 +15,8 @@ NEEDS_OUR_CLOCK = "06"
 ONE_NODE = [(folder, lab) for folder, lab in grading.LABS
             if lab["id"] <= "12" and lab["id"] != NEEDS_OUR_CLOCK]
 
-pytestmark = pytest.mark.skipif(nodes.libs() is None, reason="needs Apache Kafka")
+pytestmark = [pytest.mark.skipif(nodes.libs() is None, reason="needs Apache Kafka"),
+              pytest.mark.timeout(60 + grading.RUN_SECONDS)]
 
 
 @pytest.fixture(scope="module")
@@ -53,7 +54,7 @@ def test_a_lab_judges_alike_on_apache_kafka(folder, lab, expect, scratch, tmp_pa
     monkeypatch.setenv("KRAFTLAB_KAFKA_SCRATCH", scratch)
     (tmp_path / "compiled").symlink_to(compiled)
     done = grading.kraftlab(tmp_path, "grade", lab["id"], "--json", "--engine", "kafka",
-                            "--solution", str(folder / solution["path"]))
+                            "--solution", str(folder / solution["path"]), timeout=grading.RUN_SECONDS)
     [verdict] = grading.verdicts_in(done.stdout)
     grading.check_verdict(verdict, solution)
 
@@ -67,7 +68,7 @@ def test_each_solution_is_judged_alike_on_a_new_apache_kafka(lab, folder, soluti
     grading.skip_without(solution["needs"])
     (tmp_path / "compiled").symlink_to(compiled)
     done = grading.kraftlab(tmp_path, "grade", lab, "--json", "--engine", "kafka",
-                            "--solution", str(folder / solution["path"]))
+                            "--solution", str(folder / solution["path"]), timeout=grading.RUN_SECONDS)
     [verdict] = grading.verdicts_in(done.stdout)
     grading.check_verdict(verdict, solution)
 
@@ -88,7 +89,7 @@ def test_database_and_quota_work_on_apache_kafka(folder, lab, tmp_path, compiled
     solution = first(folder, lab, "pass")
     (tmp_path / "compiled").symlink_to(compiled)
     done = grading.kraftlab(tmp_path, "grade", lab["id"], "--json", "--engine", "kafka",
-                            "--solution", str(folder / solution["path"]))
+                            "--solution", str(folder / solution["path"]), timeout=grading.RUN_SECONDS)
     [verdict] = grading.verdicts_in(done.stdout)
     grading.check_verdict(verdict, solution)
 

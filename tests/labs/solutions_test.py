@@ -13,11 +13,10 @@ from record_runs import make_program, programs_of
 
 from support import stored_runs
 from support.folders import BUILD
-from support.grading import LABS, check_verdict, kraftlab, skip_without, timed_rules, verdicts_in
+from support.grading import LABS, RUN_SECONDS, check_verdict, kraftlab, skip_without, timed_rules, verdicts_in
 from support.solutions import cheapest, kind_of, name_of
 
 RUNS = int(os.environ.get("KRAFTLAB_RUNS") or 1)
-RUN_SECONDS = 350  # a little more than the longest time limit of a lab
 NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
 STATUS = {"pass": 0, "fail": 1}
 # CI grades these programs on these seeds, too.

@@ -18,6 +18,7 @@ from support.learner import environment_of
 from support.solutions import labs_in
 
 LABS = labs_in(ROOT)
+RUN_SECONDS = 350  # a little more than the longest time limit of a lab
 
 
 @functools.cache
