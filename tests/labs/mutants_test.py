@@ -22,6 +22,7 @@ TABLE = [
     for lab, name in itertools.product(entry["labs"], ROWS if entry["mutants"] == ["*"] else entry["mutants"])
 ]
 IN_CI = {("02", "commit_first"), ("18", "the offset 0 counts as none"), ("27", "gives_up_after_ten_tries")}
+IMPATIENT = {"short_waits", "sleep_for_a_wait"}  # on a busy machine, they give up after an ordinary write
 BROKERS = [Cell("18", name, "fails", {}) for name in mutants.broker.SWITCHES]
 RUN_SECONDS = 900  # a program that backs off waits between dozens of rejections
 
@@ -31,7 +32,8 @@ def cases(cells, *results):
         if cell.result in results:
             marks = [pytest.mark.timeout(60 + RUN_SECONDS)]
             marks += [] if (cell.lab, cell.name) in IN_CI else [pytest.mark.long]
-            marks += [pytest.mark.serial] if cell.result == "fails" and has_timed_rule(cell.lab) else []
+            is_timed = has_timed_rule(cell.lab) if cell.result == "fails" else cell.name in IMPATIENT
+            marks += [pytest.mark.serial] if is_timed else []
             yield pytest.param(cell, *COLUMNS[cell.lab], id=f"{cell.lab}-{cell.name}", marks=marks)
 
 
