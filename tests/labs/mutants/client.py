@@ -162,22 +162,28 @@ mutant("backs_off", r"Producer\(", DESIGNS)(retrying(lambda: itertools.chain([0.
 
 
 @mutant("send_failed_records_at_the_end", PLAIN_PRODUCER)
-class Postponing(Reporting):
+class Postponing(Producer):
+    """A delivery report has no headers, so this keeps the arguments of each call."""
+
     def __init__(self, settings):
+        self.usual = settings.get("on_delivery", lambda *_: None)
         self.failed = []
         super().__init__(settings)
 
-    def report(self, callback, error, message):
-        if error:
-            self.failed.append((callback, message))
-        else:
-            callback(None, message)
+    def produce(self, *arguments, on_delivery=None, **named):
+        def report(error, message):
+            if error:
+                self.failed.append(lambda: self.produce(*arguments, on_delivery=on_delivery, **named))
+            else:
+                (on_delivery or self.usual)(None, message)
+
+        super().produce(*arguments, on_delivery=report, **named)
 
     def flush(self, *timeout):
         while not (left := super().flush(*timeout)) and self.failed:
             failed, self.failed = self.failed, []
-            for callback, one in failed:
-                self.produce(one.topic(), one.value(), one.key(), headers=one.headers(), on_delivery=callback)
+            for send_again in failed:
+                send_again()
         return left
 
 
