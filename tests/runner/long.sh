@@ -61,7 +61,10 @@ long_warnings() {
   record_command "a build file by file, with all warnings" build_file_by_file all
 }
 
+# This build is optimized, because a seed takes a minute on the quick one.
 long_sanitizers() {
+  # shellcheck disable=SC2034  # with_sanitizers reads the options
+  local sanitized=$optimized-sanitized sanitized_options=(-DKRAFTLAB_QUICK_BUILD=OFF)
   build_or_stop all
   if fetch_peers; then with_sanitizers "kafka-server unit_node kraftlab-sim" run_all_sanitized; fi
 }

@@ -322,7 +322,8 @@ def test_recording_the_diagnoses_takes_names_of_scenarios(project):
 
 @pytest.mark.long
 def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
-    sanitized = "build-sanitized"
+    sanitized = "build-release-sanitized"
+    project.write(f"{sanitized}/kafka/libs/kafka-server", "sanitized")
     project.unit_test("true", sanitized)
     project.script(f"{sanitized}/kraftlab-sim", 'log=${ASAN_OPTIONS#log_path=}; echo overflow >"${log%%:*}.1"')
     project.python_tests(
@@ -341,8 +342,9 @@ def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
     assert status == 1 and "FAILED: the sanitizers' reports" in summary
     assert summary.endswith("\n19 passed, 1 failed, 2 skipped\n")
     calls = (project.root / "lab-calls").read_text()
-    for call in ("sim --bugs", "-DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON", "-DKRAFTLAB_SANITIZE=ON", "grade 01"):
+    for call in ("sim --bugs", "-DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON", "grade 01"):
         assert call in calls
+    assert "-DKRAFTLAB_SANITIZE=ON -DKRAFTLAB_QUICK_BUILD=OFF" in calls
 
 
 def test_each_long_run_simulates_other_seeds(project):

@@ -2,12 +2,13 @@
 # The broker under AddressSanitizer and UBSan.
 
 sanitized=$build-sanitized
+sanitized_options=()
 
 # with_sanitizers TARGETS COMMAND...: builds the targets, and runs the command. Any report fails the run.
 with_sanitizers() {
   local findings=$reports/sanitizers
   heading "build with sanitizers: $1"
-  if ! build_in "$sanitized" "$1" -DKRAFTLAB_SANITIZE=ON || ! tree_with_broker "$sanitized"; then
+  if ! build_in "$sanitized" "$1" -DKRAFTLAB_SANITIZE=ON "${sanitized_options[@]}" || ! tree_with_broker "$sanitized"; then
     record failed "the build with sanitizers"
     return
   fi
