@@ -166,10 +166,13 @@ def test_a_grade_that_waits_shows_its_checks_and_the_likely_cause(course, page):
 
 @pytest.mark.serial  # the run must not be INCONCLUSIVE
 def test_a_wrong_prediction_opens_its_question(course, page):
-    folder = begin(course, page, "13")
+    folder, reference = begin(course, page, "15"), ROOT / "labs/15_quorum/author/reference_python"
     for name in ("main.py", "run"):
-        (folder / name).write_text((ROOT / "labs/13_two_brokers/author/reference_python" / name).read_text())
-    (folder / "answers.txt").write_text((folder / "answers.txt").read_text().replace("=\n", '="yes"\n'))
+        (folder / name).write_text((reference / name).read_text())
+    answers = (folder / "answers.txt").read_text()
+    for line in (reference / "answers.txt").read_text().replace("decides=no", 'decides="yes"').split():
+        answers = answers.replace(f"{line.split('=')[0]}=\n", f"{line}\n")
+    (folder / "answers.txt").write_text(answers)
     button(page, "Grade").click()
     question = page.get_by_role("group").filter(has_text="This answer was wrong")
     expect(question).to_be_in_viewport(timeout=180_000)
