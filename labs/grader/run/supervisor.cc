@@ -81,8 +81,8 @@ void Supervisor::carry_out(const Action& due) {
       !plan_.data.services.empty()) {
     restarts_left_ = restarts_after_node_loss;
   }
-  if (const auto* start = std::get_if<StartProgram>(&due)) {
-    launch(static_cast<size_t>(start->program - 1));
+  if (const auto* another = std::get_if<StartProgram>(&due)) {
+    launch(static_cast<size_t>(another->program - 1));
   } else if (const auto* later = std::get_if<AddFaultAtRestart>(&due)) {
     due_at_restart_.emplace_back(AddFault{later->fault});
   } else if (is_one_of<Note, BeginProbe>(due)) {
