@@ -69,12 +69,14 @@ long_sanitizers() {
   if fetch_peers; then with_sanitizers "kafka-server unit_node kraftlab-sim" run_all_sanitized; fi
 }
 
-# That broker needs more memory than the hostile table allows.
+# That broker needs more memory than the hostile table allows. The limit of the console's memory depends on the
+# broker's build, but this tree has the console of the usual build.
 run_all_sanitized() {
   run_ctest sanitized-ctest "$sanitized" -R "^unit_node\\..*$pattern"
   simulate_new_seeds "$sanitized" 100
   heading "the suites in Python, on the sanitized broker"
-  run_parallel_tests sanitized-pytest clients faults labs --ignore=faults/hostile_table_test.py
+  run_parallel_tests sanitized-pytest clients faults labs --ignore=faults/hostile_table_test.py \
+    --deselect=labs/console_test.py::test_an_idle_console_is_small
 }
 
 long_apache() {
