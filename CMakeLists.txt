@@ -1,5 +1,5 @@
 # The options, the system's libraries, and the rooms. Each room is a library, made in its own folder.
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 3.22...4.4)  # the image builds with Debian 12's CMake
 if(SKBUILD)  # pip is building the wheel (pyproject.toml)
   include(labs/packaging/pip_build.cmake)
 endif()
