@@ -332,7 +332,7 @@ export class LabResult {
         h('p', { class: 'happened' }, announcement(this.output)),
       );
     }
-    return this.answered === id && !(this.shown?.id === id && this.shown?.player.run.verdict)
+    return this.answered === id && !(this.shown?.id === id && this.shown.player.run?.verdict)
       ? headline('?', t('This run has no verdict'))
       : headline('◌', t('Reading the verdict …'));
   }

@@ -177,7 +177,7 @@ function drawnRows(run, time, subject, isFocused) {
 
 /**
  * Caches each run's rows, because every key press redraws the page.
- * @type {WeakMap<object, { key: string } & ReturnType<drawnRows>>}
+ * @type {WeakMap<object, { key: string } & ReturnType<typeof drawnRows>>}
  */
 const latest = new WeakMap();
 

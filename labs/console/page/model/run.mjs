@@ -28,7 +28,8 @@ export class Run {
     // The grader and the broker write the same file, so it is not in the order of time.
     const entries = document.entries.filter((entry) => entry.time_us)
       .sort((a, b) => a.time_us - b.time_us);
-    Object.assign(this, { run, end, verdict });
+    Object.assign(this, { run, end });
+    this.verdict = verdict;
     this.entries = entries;
     this.isPlain = document.is_plain ?? false;  // without groups and producer ids
     this.pictures = document.pictures ?? [];

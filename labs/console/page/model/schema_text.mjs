@@ -51,7 +51,7 @@ export function differences(before, after) {
   }
   /** @type {Line[]} */
   const lines = [];
-  for (let [i, j] = [0, 0]; i < was.length || j < is.length; ) {
+  for (let [i, j] = [0, 0]; i < was.length || j < is.length;) {
     if (was[i] === is[j]) {
       lines.push({ change: ' ', text: after[j++] });
       ++i;

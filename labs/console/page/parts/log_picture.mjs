@@ -42,7 +42,10 @@ const fold_width = 64;
 /** @type {(cell: Cell) => string} */
 const keyOf = (cell) => (cell.marker ? '' : textOf(cell.key));
 
-/** @type {(column: Column) => column is Cell} */
+/**
+ * @param {Column} column
+ * @returns {column is Cell}
+ */
 const isCell = (column) => !('folded' in column);
 
 /**

@@ -24,11 +24,11 @@ const command_pattern =
 /** @extends {CoursePlace<Lab>} */
 export default class LabPlace extends CoursePlace {
   title = 'Lab';
-  /** @type {ReturnType<readArticle> | null} */
+  /** @type {ReturnType<typeof readArticle> | null} */
   text = null;
   /**
    * The texts of the lab's stages, by step number.
-   * @type {Record<string, ReturnType<readArticle>>}
+   * @type {Record<string, ReturnType<typeof readArticle>>}
    */
   stages = {};
   /** @type {unknown[]} */
