@@ -32,8 +32,16 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.25" # Debian's Go is too old for lab 19 and the twin test.
+          go-version: "1.27" # Debian's Go is too old for lab 19 and the tests' clients.
           cache: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26" # Debian's Node.js is too old for the linters.
+      - uses: astral-sh/setup-uv@v7
+      - name: Install the Python of the tests # setup-python's builds need a newer glibc.
+        run: |
+          uv python install 3.15 --default
+          uv python dir --bin >>"$GITHUB_PATH"
       - uses: actions/cache@v5
         with:
           path: |

@@ -17,7 +17,7 @@
       </exclusions>
     </dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>4.3.0</version></dependency>
-    <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><version>3.7.1.Final</version></dependency>
+    <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><version>3.8.0.Final</version></dependency>
     <dependency>
       <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.2</version>
       <exclusions>  <!-- Kafka's Jackson will do -->

@@ -59,7 +59,7 @@ def prepare_go(folder, package="."):
     variables = {"GOENV": config / "go/env", **os.environ}  # the user's settings, such as a proxy, still hold
     variables["XDG_CONFIG_HOME"] = folder / "config"  # where Go finds that its telemetry is off
     command = ["go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", folder / "go-readers", package]
-    build("go", "Go 1.25 or later (https://go.dev/dl)", command, cwd=READERS / "go", env=variables)
+    build("go", "Go 1.27 or later (https://go.dev/dl)", command, cwd=READERS / "go", env=variables)
     return [folder / "go-readers"]
 
 
@@ -67,7 +67,7 @@ def prepare_kafkajs(folder):
     source, target = READERS / "kafkajs", folder / "kafkajs"
     script = 'source "$0" && install_node_packages "$1" "$2"'
     command = ["bash", "-c", script, READERS.parents[1] / "support/install.sh", source, target]
-    build("npm", "Node.js 18 or later and npm (apt-get install nodejs npm)", command)
+    build("npm", "Node.js 26 or later and npm (https://nodejs.org)", command)
     return ["node", shutil.copy(source / "read.js", target)]
 
 

@@ -3,7 +3,7 @@
 
 const fs = require('node:fs');
 const { randomUUID } = require('node:crypto');
-const { gzipSync } = require('node:zlib');
+const { crc32 } = require('node:zlib');
 const fzstd = require('fzstd');
 const { AssignerProtocol, CompressionCodecs, CompressionTypes, Kafka, logLevel } = require('kafkajs');
 const lz4 = require('lz4js');
@@ -32,9 +32,8 @@ CompressionCodecs[CompressionTypes.ZSTD] = () => ({ decompress: (data) => Buffer
 // A consumer that fetches this often without moving on will not move on.
 const IDLE_FETCHES_MAX = 10;
 
-// A gzip stream ends with the CRC-32 and the size; zlib.crc32 needs Node.js 20.
 function checksum(data) {
-  return data?.length ? gzipSync(data, { level: 0 }).subarray(-8).readUInt32LE() : 0;
+  return data?.length ? crc32(data) : 0;
 }
 
 // KafkaJS reads only as a member of a group. This assignor gives its only member one partition.
