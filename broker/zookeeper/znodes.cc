@@ -52,7 +52,7 @@ Parsed parse_json(std::string_view data) {
 }
 
 // Returns a member of the object, or JSON null if `json` is not an object or lacks the key.
-const Parsed& member(const Parsed& json, const std::string& key) {
+const Parsed& member(const Parsed& json, std::string_view key) {
   static const Parsed null;
   const auto found = json.find(key);
   return found == json.end() ? null : *found;

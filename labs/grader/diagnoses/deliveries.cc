@@ -204,7 +204,8 @@ std::string why_not_compacted(const Traffic& traffic, const Write& older, const 
         "old.",
         exactly(lag_ms));
   }
-  const auto& state = all_at(traffic.partition_states, {older.topic, older.partition});
+  const std::pair key{older.topic, older.partition};
+  const auto& state = all_at(traffic.partition_states, key);
   const int64_t cleaned = all_at(state.logs, state.leader).second.compacted_to;
   for (const Event& event : traffic.model.events | std::views::reverse) {
     const auto* layout = std::get_if<kafka::evidence::PartitionLayout>(&event.state);

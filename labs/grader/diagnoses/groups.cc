@@ -8,7 +8,7 @@ namespace kraftlab::diagnoses {
 namespace {
 
 int64_t session_ms_of(const Traffic& traffic, const Member& member) {
-  const std::string& setting = all_at(traffic.broker_settings, "group.consumer.session.timeout.ms");
+  const std::string setting = all_at(traffic.broker_settings, "group.consumer.session.timeout.ms");
   return member.is_classic() ? member.join.session_timeout_ms
          : setting.empty()   ? session_timeout_of(traffic.model.run)
                              : std::strtoll(setting.c_str(), nullptr, 10);

@@ -5,8 +5,8 @@
 namespace kraftlab::schemas {
 namespace {
 
-const Schema& schema_at(const Store& store, const VersionKey& key) {
-  return store.schema(store.version(key)->id)->schema;
+const Schema& schema_at(const Store& store, const std::string& subject, int version) {
+  return store.schema(store.version({subject, version})->id)->schema;
 }
 
 // Returns a text that is equal for equivalent schemas. For Avro, references are inlined and
@@ -35,7 +35,7 @@ const VersionIndex& index_of(const Store& store, const std::string& name, const 
   VersionIndex& index = *subject.index;
   for (auto at = subject.versions.upper_bound(index.highest); at != subject.versions.end(); ++at) {
     index.highest = at->first;
-    const Schema& schema = schema_at(store, {name, at->first});
+    const Schema& schema = schema_at(store, name, at->first);
     // An invalid version can match no candidate.
     if (const auto parsed = parse(store, schema, true)) {
       index.versions.emplace(std::hash<std::string>()(meaning_of(schema, **parsed, true)),
@@ -95,7 +95,7 @@ std::optional<int32_t> find_version(const Store& store, const std::string& subje
   for (auto [at, end] = index_of(store, subject, *known).versions.equal_range(hash); at != end;
        ++at) {
     if (is_better(at->second)) {
-      const Schema& stored = schema_at(store, {subject, at->second});
+      const Schema& stored = schema_at(store, subject, at->second);
       const auto other = parse(store, stored, true);
       const bool has_references = schema.references.empty() ||
                                   std::ranges::is_permutation(schema.references, stored.references);
@@ -114,7 +114,7 @@ std::vector<std::string> incompatibilities(const Store& store, const VersionKey&
   if (!level.is_backward && !level.is_forward) {
     return {};
   }
-  const Schema& stored = schema_at(store, earlier);
+  const Schema& stored = schema_at(store, earlier.subject, earlier.version);
   if (stored.type != schema.type) {
     return {fmt::format("Version {} is {}, and the new schema is {}", earlier.version, stored.type,
                         schema.type)};
