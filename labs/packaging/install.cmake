@@ -14,19 +14,28 @@ get_target_property(of_distribution distribution MANUALLY_ADDED_DEPENDENCIES)
 get_target_property(of_labs kraftlab MANUALLY_ADDED_DEPENDENCIES)
 set(programs kraftlab ${of_distribution} ${of_labs})
 list(REMOVE_DUPLICATES programs)
+set(finish_programs)
 foreach(program ${programs})
   get_target_property(folder ${program} RUNTIME_OUTPUT_DIRECTORY)
   cmake_path(RELATIVE_PATH folder BASE_DIRECTORY ${CMAKE_BINARY_DIR})
   cmake_path(SET folder NORMALIZE ${INSTALLED_ROOT}/build/${folder})
   # Not install(TARGETS), which leaves an empty entry, the current folder, in the build's RPATH.
   install(PROGRAMS $<TARGET_FILE:${program}> DESTINATION ${folder})
-  install(CODE "
+  string(APPEND finish_programs "
     set(file \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${folder}/$<TARGET_FILE_NAME:${program}>\")
     file(RPATH_CHANGE FILE \"\${file}\" OLD_RPATH [[${PADDED_RPATH}]] NEW_RPATH [[${installed_rpath}]])
     if(CMAKE_INSTALL_DO_STRIP)
       execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${CMAKE_STRIP}\" \"\${file}\")
     endif()")
 endforeach()
+# The compiler's libstdc++ can be newer than the system's, which the installed RPATH would find first.
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so.6 OUTPUT_VARIABLE runtime
+                OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+file(REAL_PATH ${runtime} runtime)
+cmake_path(GET runtime PARENT_PATH runtime_folder)
+install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${PACKAGING}/bundle_libraries\"
+                              \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${INSTALLED_ROOT}/build\" fallback [[${runtime_folder}]])")
+install(CODE "${finish_programs}")
 install(DIRECTORY ${KAFKA_TREE}/bin ${KAFKA_TREE}/config DESTINATION ${INSTALLED_ROOT}/build/kafka
         USE_SOURCE_PERMISSIONS)
 install(DIRECTORY ${CMAKE_BINARY_DIR}/locale DESTINATION ${INSTALLED_ROOT}/build)
@@ -54,6 +63,3 @@ execute_process(COMMAND awk -f ${PACKAGING}/manual_page.awk -v version=${PROJECT
                 OUTPUT_FILE ${GENERATED}/kraftlab.1 COMMAND_ERROR_IS_FATAL ANY)
 install(FILES ${GENERATED}/commands.txt DESTINATION ${INSTALLED_ROOT}/labs/cli)
 install(FILES ${GENERATED}/kraftlab.1 DESTINATION share/man/man1)
-
-install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${PACKAGING}/bundle_libraries\"
-                              \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${INSTALLED_ROOT}/build\" fallback)")
