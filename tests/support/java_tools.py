@@ -82,7 +82,7 @@ class JavaTools:
 
     def start(self):
         command = nodes.java("JavaTools", classes=self.folder, jars=self.jars)
-        command[1:1] = ["-Djava.security.manager=allow", "-Dfile.encoding=UTF-8"]
+        command[1:1] = ["-Dfile.encoding=UTF-8"]
         self.log = open(self.folder / "log", "a")
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                         stderr=self.log, text=True)
@@ -93,7 +93,9 @@ class JavaTools:
             self.process.stdin.write("\t".join(fields) + "\n")
             self.process.stdin.flush()
             code, threads, out, err = self.process.stdout.readline().rstrip("\n").split("\t")
-            if int(threads) > self.THREADS_MAX:
+            if code == "exit":
+                code = self.process.wait()
+            if self.process.returncode is not None or int(threads) > self.THREADS_MAX:
                 self.close()
                 self.start()
         return Ended(int(code), base64.b64decode(out).decode(errors="replace"),

@@ -248,7 +248,7 @@ class Program:
 
 def compile_java(source, folder):
     """Compiles a file of tests/ against Apache Kafka's jars; `java(..., classes=folder)` runs it."""
-    subprocess.run(["javac", *(f"-J{option}" for option in QUICK_JVM), "-proc:none", "-Xlint:-removal",
+    subprocess.run(["javac", *(f"-J{option}" for option in QUICK_JVM), "-proc:none",
                     "-cp", f"{libs()}/*", "-d", folder, pathlib.Path(__file__).parents[1] / source],
                    check=True, capture_output=True, text=True)
 

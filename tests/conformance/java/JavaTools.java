@@ -4,7 +4,8 @@
 //   time limit in ms | stdin | main class | argument ...
 //   exit code | threads that run | stdout | stderr           143: the time was over
 //
-// A tool's exit ends its thread, not the machine: Kafka's Exit is replaced, and System.exit trapped.
+// A tool's exit ends its thread, not the machine, because Kafka's Exit is replaced. If a tool calls
+// System.exit itself, the code is the word `exit`, and the machine then exits with the tool's status.
 // Some tools leave clients behind that log for a while: each thread prints to the run that started it.
 import java.io.*;
 import java.lang.reflect.InvocationTargetException;
@@ -19,7 +20,9 @@ public class JavaTools {
         final List<Runnable> hooks = new CopyOnWriteArrayList<>();
         final ByteArrayOutputStream out = new ByteArrayOutputStream();
         final ByteArrayOutputStream err = new ByteArrayOutputStream();
+        final CompletableFuture<Void> sent = new CompletableFuture<>();
         volatile int code;
+        volatile boolean exitsMachine;
         volatile boolean answered;
 
         void end(int with) {
@@ -56,13 +59,12 @@ public class JavaTools {
         throw new Error("stopped");
     }
 
-    @SuppressWarnings("removal")
-    static void trapSystemExit() {
-        System.setSecurityManager(new SecurityManager() {
-            @Override public void checkExit(int code) { exit(code); }
-            @Override public void checkPermission(java.security.Permission permission) {}
-            @Override public void checkPermission(java.security.Permission permission, Object context) {}
-        });
+    /** The shutdown hook. It delays the machine's exit until the response is sent. */
+    static void finishBeforeExit() {
+        Run run = current;
+        run.exitsMachine = true;
+        run.end(0);
+        run.sent.join();
     }
 
     static String decode(String field) {
@@ -104,7 +106,8 @@ public class JavaTools {
         }
         System.out.flush();
         System.err.flush();
-        String answer = (inTime ? run.code : 143) + "\t" + Thread.activeCount() + "\t" + encode(run.out) + "\t" + encode(run.err);
+        String code = run.exitsMachine ? "exit" : String.valueOf(inTime ? run.code : 143);
+        String answer = code + "\t" + Thread.activeCount() + "\t" + encode(run.out) + "\t" + encode(run.err);
         run.answered = true;
         tool.interrupt();
         return answer;
@@ -116,15 +119,15 @@ public class JavaTools {
         org.apache.kafka.common.utils.Exit.setExitProcedure((code, message) -> exit(code));
         org.apache.kafka.common.utils.Exit.setHaltProcedure((code, message) -> exit(code));
         org.apache.kafka.common.utils.Exit.setShutdownHookAdder((name, hook) -> current.hooks.add(hook));
-        trapSystemExit();
+        Runtime.getRuntime().addShutdownHook(new Thread(JavaTools::finishBeforeExit));
         System.setOut(printsTo(run -> run.out));
         System.setErr(printsTo(run -> run.err));
         String line;
         while ((line = requests.readLine()) != null) {
             answers.println(run(line.split("\t", -1)));
             answers.flush();
+            current.sent.complete(null);
         }
-        System.setSecurityManager(null);
         Runtime.getRuntime().halt(0);
     }
 }
