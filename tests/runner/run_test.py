@@ -95,7 +95,7 @@ def project(tmp_path):
 def test_a_unit_test_that_fails_once_fails_the_run(project):
     project.unit_test("[ -e tried ] || { touch tried; exit 1; }")
     status, summary = project.run()
-    assert status == 1 and "FAILED: unit_node.Test\n" in summary
+    assert status == 1 and re.search(r"FAILED: unit_node\.Test(: Failed)?\n", summary)
     assert project.run()[0] == 0
 
 

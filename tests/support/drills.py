@@ -1,6 +1,7 @@
 """./lab drill, as a learner or the console calls it."""
 
 import contextlib
+import ctypes
 import json
 import os
 import select
@@ -101,14 +102,22 @@ def on_call(folder: Path) -> Iterator[OnCall]:
         kill_all(learner)
 
 
+def pidfd_open(pid: int) -> int:
+    """A Python that was built for old systems, such as conda-forge's, lacks os.pidfd_open."""
+    descriptor = ctypes.CDLL(None, use_errno=True).pidfd_open(pid, 0)
+    if descriptor < 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+    return descriptor
+
+
 def kill_all(learner: OnCall) -> None:
     """As a power failure does."""
     while processes := learner.processes():
         for pid in processes:
             with contextlib.suppress(ProcessLookupError):
-                process = os.pidfd_open(pid)
+                process = pidfd_open(pid)
                 try:
-                    signal.pidfd_send_signal(process, signal.SIGKILL)
+                    os.kill(pid, signal.SIGKILL)
                     select.select([process], [], [])  # then its ports are free
                 finally:
                     os.close(process)

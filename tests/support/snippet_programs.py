@@ -146,7 +146,8 @@ CPP_PARAMETERS = {
 def cpp_function(snippet):
     if is_hint(snippet):
         return f"inline void {snippet.place}({CPP_PARAMETERS.get(snippet.lab, '')}) {{ {without_gaps(snippet.code)}; }}"
-    objects = [line for name, line in CPP_OBJECTS.items() if re.search(rf"\b{name}\.\w", snippet.code)]
+    used = set(re.findall(r"(\w+)\.\w", snippet.code)) - set(re.findall(r"\w& (\w+)\)", snippet.code))  # no parameters
+    objects = [line for name, line in CPP_OBJECTS.items() if name in used]
     return f"""void {snippet.place}() {{
         Given given({int(snippet.lab == "02")});
         auto& conf = given.conf;
