@@ -9,6 +9,7 @@
 
 #include "broker/base/env.h"
 #include "broker/core/replica/replica_selector.h"
+#include "broker/evidence/fetch_limit.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/io/descriptor_budget.h"
 #include "broker/io/log_format.h"
@@ -74,10 +75,25 @@ Result<PartitionData> read_item(Node& node, const FetchJob& job, const FetchItem
   return read;
 }
 
-Result<Records> copy_of(Node& node, const FileSlice& slice) {
+// The offset from which a test withholds this partition's records from consumers, if it does.
+std::optional<int64_t> planned_limit(Node& node, const FetchJob& job, const FetchItem& item) {
+  constexpr std::string_view faults_path = "kraftlab.faults.path";
+  if (job.follower || !node.config().is_set(faults_path)) {
+    return std::nullopt;
+  }
+  const Result<Partition*> partition = fetched_partition(node, job, item.key);
+  return partition
+             ? fetch_limit(node.config().text(faults_path).value_or(""), (*partition)->topic().name)
+             : std::nullopt;
+}
+
+Result<Records> copy_of(Node& node, const FileSlice& slice, std::optional<int64_t> limit) {
   Bytes bytes(static_cast<size_t>(slice.length));
   const size_t copied = TRY(node.files().read_slice(slice, bytes));
   bytes.resize(copied);
+  if (limit) {
+    bytes = TRY(records_below(bytes, *limit));
+  }
   return Records::of(std::move(bytes));
 }
 
@@ -163,6 +179,13 @@ void read_next(Node& node, FetchJob& job, FetchItem& item, ReadState& state) {
     state.answer_now = true;
     return;
   }
+  const auto limit = read->records.length > 0 ? planned_limit(node, job, item) : std::nullopt;
+  if (limit && item.wanted.fetch_offset >= *limit) {
+    read->records = {};
+    read->aborted.clear();
+    read->available_bytes = 0;
+    read->is_final = false;
+  }
   state.answer_now = state.answer_now || read->diverging.has_value() || read->is_final ||
                      is_news(job, item, *read);
   if (!job.rack.empty()) {
@@ -182,8 +205,8 @@ void read_next(Node& node, FetchJob& job, FetchItem& item, ReadState& state) {
       bytes, std::min<int64_t>(read->available_bytes, item.wanted.partition_max_bytes));
   state.available_bytes += item.available_bytes;
   fill_data(item.data, std::move(*read), job.isolation);
-  if (copies && bytes > 0) {
-    if (Result<Records> copy = copy_of(node, item.data.records.file)) {
+  if ((copies || limit) && bytes > 0) {
+    if (Result<Records> copy = copy_of(node, item.data.records.file, limit)) {
       item.data.records = std::move(*copy);
     } else {
       log_error("kafka.server.ReplicaManager", "Cannot read: {}", copy.error().message);
