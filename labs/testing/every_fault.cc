@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <functional>
 #include <mutex>
@@ -20,6 +21,7 @@
 #include "labs/testing/fault_report.h"
 #include "labs/testing/fault_runner.h"
 #include "labs/testing/fault_search.h"
+#include "labs/testing/handover_plan.h"
 #include "labs/testing/late_writes.h"
 #include "labs/testing/search_notes.h"
 
@@ -47,6 +49,19 @@ Result<> in_parallel(size_t count, size_t jobs, const std::function<Result<>(siz
   return failure != results.end() ? *failure : Result<>{};
 }
 
+std::string untested_handover(const std::string& obstacle) {
+  return fmt::format("A handover was not tested, because {}.", obstacle);
+}
+
+// Says what to look for after a command has failed only in parallel runs.
+const char* advice_for_parallel_runs(const CommandRun& run) {
+  constexpr std::array<std::string_view, 5> conflicts = {
+      "ddress already in use", "EADDRINUSE", "File exists", "is locked", "LockException"};
+  return std::ranges::any_of(conflicts, [&](auto words) { return run.output.contains(words); })
+             ? "give each run its own files and ports, or use one job"
+             : "look for a race or a tight timeout, which a busy machine exposes";
+}
+
 class FaultSearch {
  public:
   FaultSearch(const Places& places, const RunOptions& options)
@@ -62,6 +77,10 @@ class FaultSearch {
     report_.untried = faults.size() - count;
     report_.runs.resize(count + 1);
     TRY(in_parallel(count, jobs(), [&](size_t at) { return try_fault(faults[at], at + 1); }));
+    // A run whose handover was not completed has no result.
+    report_.runs.erase(std::remove_if(report_.runs.begin() + 1, report_.runs.end(),
+                                      [](const FaultResult& one) { return one.fault.empty(); }),
+                       report_.runs.end());
     accepted_.note(report_.notes);
     return report_;
   }
@@ -71,9 +90,12 @@ class FaultSearch {
  private:
   size_t jobs() const { return static_cast<size_t>(options_.jobs); }
 
-  Result<CommandRun> run_without_fault(const std::string& problem, const char* advice) {
+  using Advisor = std::function<Result<const char*>(const CommandRun& failed)>;
+
+  Result<CommandRun> run_without_fault(const std::string& problem, const Advisor& advise) {
     auto run = TRY(runner_.run(""));
     if (run.has_failed()) {
+      const char* advice = TRY(advise(run));
       const std::scoped_lock lock(mutex_);
       FaultResult kept;
       TRY(keep_files(run, 0, kept));
@@ -92,12 +114,13 @@ class FaultSearch {
     }
     fmt::print(stderr, "First twice without a fault.\n");
     const auto first =
-        TRY(run_without_fault("the command fails without any fault", "make it pass first"));
+        TRY(run_without_fault("the command fails without any fault",
+                              [](const CommandRun&) { return "make it pass first"; }));
     const Model model = TRY(first.model());
     auto faults = TRY(choose_faults(first, model));
-    const auto second = TRY(run_without_fault(
-        "the command passed once, but its second run fails without any fault",
-        "make it remove the files or other state that it leaves, so that it passes twice"));
+    const auto second =
+        TRY(run_without_fault("the command passed once, but its second run fails without any fault",
+                              [this](const CommandRun&) { return advice_for_second_run(); }));
     TRY(check_parallel_runs());
     const Model again = TRY(second.model());
     baseline_ = baseline_of(run_output_of(model), run_output_of(again));
@@ -106,6 +129,14 @@ class FaultSearch {
     report_.runs.resize(1);
     TRY(set_result({"", "There was no fault."}, 0, second, again));
     return faults;
+  }
+
+  // State that the first run has left would also break a third run.
+  Result<const char*> advice_for_second_run() {
+    const auto third = TRY(runner_.run(""));
+    return third.has_failed()
+               ? "a third run failed, too. Look for files or other state that the first run leaves"
+               : "a third run passed, so look for a race or a tight timeout";
   }
 
   // Checks that the command passes in parallel runs without a fault. Otherwise a fault would be
@@ -118,7 +149,7 @@ class FaultSearch {
     return in_parallel(jobs(), jobs(), [&](size_t) -> Result<> {
       TRY(run_without_fault(
           fmt::format("the command passes alone, but fails if it runs {} times at once", jobs()),
-          "give each run its own files and ports, or use one job"));
+          advice_for_parallel_runs));
       return {};
     });
   }
@@ -130,9 +161,12 @@ class FaultSearch {
       return refusal("the command sends a request above 4 MB, whose records the search cannot see",
                      "test with smaller batches");
     }
-    SearchPlan plan =
-        plan_search(model, {run.supervised, options_.clients, run.nodes, options_.outage_s});
+    SearchPlan plan = plan_search(
+        model, {run.supervised, options_.clients, run.nodes, options_.outage_s, run.jobs});
     report_.notes = std::move(plan.notes);
+    for (const std::string& obstacle : plan.handover_obstacles) {
+      report_.untested_handovers.insert(untested_handover(obstacle));
+    }
     clients_ = writers_and_readers(model);
     const size_t excluded = std::erase_if(plan.faults, [&](const FaultToTry& one) {
       return !options_.only.empty() &&
@@ -143,7 +177,9 @@ class FaultSearch {
     if (excluded > 0) {
       const std::string texts = fmt::format("'{}'", fmt::join(options_.only, "' or '"));
       if (has_nothing_to_try_) {
-        return refusal(fmt::format("none of the {} faults contains {}", excluded, texts),
+        return refusal(fmt::format("none of the {} faults contains {}{}{}", excluded, texts,
+                                   report_.untested_handovers.empty() ? "" : "\n",
+                                   fmt::join(report_.untested_handovers, "\n")),
                        "search without that option to see all of them");
       }
       report_.notes.insert(fmt::format(
@@ -166,14 +202,30 @@ class FaultSearch {
         fmt::format("{:>2} of {}  {}: ", number, report_.runs.size() - 1, fault.fault);
     fmt::print(stderr, "{}", jobs() == 1 ? line : "");
     const auto run = TRY(runner_.run(fault.fault));
+    if (fault.is_handover && !run.has_fired) {
+      fmt::print(stderr, "{}not tested\n", jobs() == 1 ? "" : line);
+      return note_untested_handover(run, number);
+    }
     const Model model = TRY(run.model());
     TRY(set_result(fault, number, run, model));
     FaultResult& result = report_.runs[number];
     if (result.is_broken()) {
       const auto repeated = TRY(runner_.run(fault.fault));
-      result.is_reproduced = repeated.has_failed();
+      result.is_reproduced = repeated.has_failed() && (!fault.is_handover || repeated.has_fired);
     }
     fmt::print(stderr, "{}{}\n", jobs() == 1 ? "" : line, result.outcome());
+    return {};
+  }
+
+  // The test may have failed, but only because the handover held its input back.
+  Result<> note_untested_handover(const CommandRun& run, size_t number) {
+    const std::scoped_lock lock(mutex_);
+    FaultResult kept;
+    TRY(keep_files(run, number, kept));
+    const std::string obstacle =
+        run.handover_obstacle.empty() ? "the test ended without a report" : run.handover_obstacle;
+    report_.untested_handovers.insert(
+        fmt::format("{} The run's output is in {}", untested_handover(obstacle), kept.output));
     return {};
   }
 
@@ -206,6 +258,11 @@ class FaultSearch {
       result.failure = failure_lines(run.output);
       if (options_.clients.empty()) {
         note_hit_client(model, clients_, run.supervised, report_.notes);
+      }
+      if (std::string stale =
+              fault.is_handover ? missing_restore(model, run.first_copy, run.second_copy) : "";
+          !stale.empty()) {
+        result.risks.push_back(std::move(stale));
       }
       std::ranges::copy(risks.retry_duplicates, std::back_inserter(result.risks));
       if (run.finished > usually_finished_) {

@@ -103,6 +103,9 @@ std::string search_text(const SearchReport& report) {
       text += fmt::format("This fault did not fire: {}\n", run.fault);
     }
   }
+  for (const std::string& sentence : report.untested_handovers) {
+    text += folded(sentence, columns_of_output(), 0) + "\n";
+  }
   if (report.untried > 0) {
     text += fmt::format("{} more were not tried. Raise --runs.\n", report.untried);
   }
@@ -130,6 +133,7 @@ std::string search_json(const SearchReport& report) {
   return json_line(ordered_json{{"version", 1},
                                 {"runs", rows},
                                 {"untried", report.untried},
+                                {"untested_handovers", report.untested_handovers},
                                 {"notes", report.notes}}) +
          "\n";
 }

@@ -32,6 +32,7 @@ struct SearchReport {
   std::vector<FaultResult> runs;  // The first run has no fault.
   size_t untried = 0;
   std::set<std::string> notes;
+  std::set<std::string> untested_handovers;  // Each sentence says why a handover was not tested.
 };
 
 // The failed assertion in a command's output, or else its last lines.

@@ -109,6 +109,10 @@ Result<> FaultRunner::read_report(const std::filesystem::path& folder, pid_t own
     report.at("nodes").get_to(run.nodes);
     report.at("supervised").get_to(run.supervised);
     report.at("finished").get_to(run.finished);
+    report.at("jobs").get_to(run.jobs);
+    run.first_copy = report.value("first_copy", 0);
+    run.second_copy = report.value("second_copy", 0);
+    run.handover_obstacle = report.value("handover_obstacle", "");
     is_in_fixture_ = file.stem() != std::to_string(own_run);
     run.recording = read_file(file.replace_extension(".recording"));
   }
@@ -124,12 +128,18 @@ Result<> report_to_search(const std::filesystem::path& folder, TestCluster& clus
   }
   const std::string unfired = TRY(cluster.answer("unfired"));
   const auto groups = std::views::keys(cluster.supervised());
-  const nlohmann::json report = {
+  nlohmann::json report = {
       {"has_fired", fault.empty() || std::ranges::count(split_at('\n', unfired), fault) == 0},
       {"has_excused_commit", cluster.has_excused_commit()},
       {"nodes", cluster.size()},
       {"finished", cluster.finished_services()},
+      {"jobs", cluster.finished_programs()},
       {"supervised", std::vector<int>(groups.begin(), groups.end())}};
+  if (const auto& handover = cluster.handover(); handover && handover->plan().text() == fault) {
+    report["first_copy"] = handover->first_copy();
+    report["second_copy"] = handover->second_copy();
+    report["handover_obstacle"] = handover->is_complete() ? "" : handover->obstacle();
+  }
   TRY(write_private_file(folder / fmt::format("{}.recording", getpid()), recording));
   return write_private_file(folder / fmt::format("{}.json", getpid()), json_line(report));
 }

@@ -25,7 +25,12 @@ struct CommandRun {
   bool has_excused_commit = false;
   int nodes = 1;
   std::set<int> supervised;
-  size_t finished = 0;    // The number of services that exited with status 0 by themselves.
+  size_t finished = 0;  // The number of services that exited with status 0 by themselves.
+  std::set<int> jobs;   // The process groups of those services.
+  // The process groups of a handover's two copies, and why it was not completed.
+  int first_copy = 0;
+  int second_copy = 0;
+  std::string handover_obstacle;
   std::string repeat;     // The command line that repeats this run.
   std::string output;     // all that the command printed
   std::string recording;  // The recording is empty if no client connected.

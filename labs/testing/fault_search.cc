@@ -10,6 +10,7 @@
 #include "broker/evidence/faults.h"
 #include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
+#include "labs/testing/handover_plan.h"
 #include "labs/testing/search_notes.h"
 #include "protocol/api/11_join_group.h"
 
@@ -36,7 +37,8 @@ class Planner {
     for (const auto& [topic, records] : targets_by_topic(model_.records, "writes to")) {
       add_writes(topic, records);
     }
-    for (const auto& [topic, commits] : targets_by_topic(model_.commits, "commits for")) {
+    const auto commits_by_topic = targets_by_topic(model_.commits, "commits for");
+    for (const auto& [topic, commits] : commits_by_topic) {
       add_commits(topic, commits);
     }
     add_transactions();
@@ -46,7 +48,8 @@ class Planner {
     for (const auto& [program, request] : midpoints_) {
       add_operations(program, request);
     }
-    note_other_clients(model_, known_clients_, scope_.clients, plan_.notes);
+    add_handovers(commits_by_topic);
+    note_other_clients(model_, known_clients_, scope_, plan_.notes);
     return std::move(plan_);
   }
 
@@ -56,6 +59,11 @@ class Planner {
   }
   bool is_supervised(const Fact& fact) const {
     return scope_.supervised.contains(program_of(fact));
+  }
+
+  // With a supervised service, a program without a supervisor is the test, and needs no note.
+  bool is_of_the_test(const Fact& fact) const {
+    return !scope_.supervised.empty() && program_of(fact) != 0 && !is_supervised(fact);
   }
 
   // Returns why the fact's client gets no faults, or null if it gets them.
@@ -80,7 +88,7 @@ class Planner {
       if (previous == nullptr || previous->frame != fact.frame || previous->topic != fact.topic) {
         known_clients_.insert(fact.client_id);
         why = why_left_out(fact);
-        if (why != nullptr) {
+        if (why != nullptr && !is_of_the_test(fact)) {
           plan_.notes.insert(fmt::format("Left out: the {} {} by the client '{}', because {}.",
                                          activity, fact.topic, fact.client_id, why));
         }
@@ -288,6 +296,46 @@ class Planner {
     add(fmt::format("refuse {} for {} ms", request, scope_.outage_s * 1000),
         fmt::format("The broker was unavailable for {} s, beginning at {}.", scope_.outage_s,
                     what));
+  }
+
+  // Plans a handover for each input that a service does not write itself, as Kafka Streams does with
+  // its repartition topics.
+  void add_handovers(const std::map<std::string, std::vector<const Commit*>>& commits_by_topic) {
+    bool has_input = false;
+    for (const auto& [topic, commits] : commits_by_topic) {
+      const Commit& commit = *commits.front();
+      const int program = program_of(commit);
+      const auto is_own_write = [&](const Record& one) {
+        return one.topic == topic && program_of(one) == program;
+      };
+      const bool is_table = commit.member.empty() && commit.transactional_id.empty();
+      if (!is_supervised(commit) || join_of(program) == nullptr || is_table ||
+          std::ranges::all_of(model_.log(topic), is_own_write)) {
+        continue;
+      }
+      has_input = true;
+      if (scope_.jobs.contains(program)) {
+        plan_.handover_obstacles.insert(
+            fmt::format("the program that reads {} exits by itself", topic));
+      } else if (const auto handover = choose_handover(model_, topic)) {
+        plan_.faults.push_back(
+            {.fault = handover->text(),
+             .story = fmt::format("A second copy of the service took over the partitions of {} at "
+                                  "offset {}, and the first copy got them back at offset {}.",
+                                  topic, handover->away, handover->back),
+             .is_handover = true});
+      } else {
+        plan_.handover_obstacles.insert(
+            fmt::format("no partition of {} has a record for each of two copies", topic));
+      }
+    }
+    if (!has_input && (!joins_.empty() || std::ranges::any_of(model_.fetches, &Fact::by_program))) {
+      plan_.handover_obstacles.insert(
+          scope_.supervised.empty() ? "no program runs under `kraftlab supervise`"
+          : scope_.clients.empty()
+              ? "the service commits no offsets as a member of a consumer group"
+              : "no selected client commits offsets as a member of a consumer group");
+    }
   }
 
   // Only the eager protocol revokes partitions that stay with the same member.

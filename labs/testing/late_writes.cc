@@ -12,6 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "labs/grader/diagnoses/service_inputs.h"
+
 namespace kraftlab {
 namespace {
 
@@ -23,11 +25,15 @@ struct InputProgress {
   };
   std::map<std::pair<std::string_view, int32_t>, Offsets> partitions;
   const Commit* last_commit = nullptr;
+  std::set<std::string_view> outputs;
+  // When the process last got records of a topic that is neither its input nor its output.
+  int64_t table_read_us = 0;
 
   [[nodiscard]] bool is_all_committed() const {
-    return last_commit != nullptr &&
-           std::ranges::all_of(std::views::values(partitions),
-                               [](const Offsets& one) { return one.committed >= one.fetched; });
+    return last_commit != nullptr && table_read_us < last_commit->arrived_us &&
+           std::ranges::all_of(
+               std::views::values(partitions),
+               [](const Offsets& one) { return one.committed >= one.fetched; });
   }
 };
 
@@ -61,6 +67,10 @@ std::string write_after_its_commit(const Model& model) {
   const auto progress_of = [&](const Fact& fact) -> InputProgress& {
     return by_process[model.exchanges.at(fact.frame - 1).process.id];
   };
+  auto inputs = inputs_by_process(model, {});
+  const auto is_input = [&](const auto& fact) {
+    return inputs[model.exchanges.at(fact.frame - 1).process.id].contains(fact.topic);
+  };
   // Fetches are ordered by the time of their handling, because one may wait long for its records.
   std::multimap<int64_t, const Fetch*> deliveries;
   for (const Fetch& fetch : model.fetches | std::views::filter(&Fetch::is_delivery)) {
@@ -72,16 +82,21 @@ std::string write_after_its_commit(const Model& model) {
   for (const Record& write : model.records | std::views::filter(&Fact::by_program)) {
     for (; delivery != deliveries.end() && delivery->first <= write.arrived_us; ++delivery) {
       const Fetch& fetch = *delivery->second;
-      progress_of(fetch).partitions[{fetch.topic, fetch.partition}].fetched = fetch.next;
+      if (is_input(fetch)) {
+        progress_of(fetch).partitions[{fetch.topic, fetch.partition}].fetched = fetch.next;
+      } else if (!progress_of(fetch).outputs.contains(fetch.topic)) {
+        progress_of(fetch).table_read_us = fetch.handled_us;
+      }
     }
     for (; commit != model.commits.end() && commit->frame < write.frame; ++commit) {
-      if (commit->effective != 0 && commit->transactional_id.empty()) {
+      if (commit->effective != 0 && commit->transactional_id.empty() && is_input(*commit)) {
         InputProgress& progress = progress_of(*commit);
         progress.partitions[{commit->topic, commit->partition}].committed = commit->offset;
         progress.last_commit = &*commit;
       }
     }
-    const InputProgress& progress = progress_of(write);
+    InputProgress& progress = progress_of(write);
+    progress.outputs.insert(write.topic);
     const bool is_identified = model.exchanges.at(write.frame - 1).process.id != 0;
     if (is_identified && progress.is_all_committed() && resembles_input(write, progress, texts)) {
       return fmt::format(

@@ -154,7 +154,10 @@ Result<> warn_of_unfired_faults(TestCluster& cluster) {
   const std::string faults = TRY(cluster.answer("unfired"));
   for (const std::string& fault : split_at('\n', faults)) {
     if (!fault.empty()) {
-      refuse(fmt::format("the planned fault \"{}\" did not fire", fault));
+      const auto& handover = cluster.handover();
+      const bool is_handover = handover && handover->plan().text() == fault;
+      refuse(fmt::format("the planned fault \"{}\" did not fire{}", fault,
+                         is_handover ? ", because " + handover->obstacle() : ""));
     }
   }
   return {};

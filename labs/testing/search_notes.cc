@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <ranges>
 
+#include "labs/grader/model/clients/member_view.h"
 #include "labs/grader/model/group_view.h"
 #include "protocol/api/78_share_fetch.h"
 
@@ -30,6 +31,24 @@ bool is_closing_commit(const Model& model, const Fact& commit, const auto& is_ow
   });
 }
 
+// Whether the program reads this topic beside its input, which it commits or subscribes to.
+bool is_read_beside_input(const Model& model, const std::string& topic, const auto& is_own) {
+  std::set<std::string> inputs;
+  for (const Commit& commit : model.commits) {
+    if (is_own(commit) && !commit.member.empty()) {
+      inputs.insert(commit.topic);
+    }
+  }
+  for (const auto& [group, members] : members_of(model)) {
+    for (const auto& [id, member] : members) {
+      if (member.join.frame != 0 && is_own(member.join)) {
+        inputs.insert(member.topics.begin(), member.topics.end());
+      }
+    }
+  }
+  return !inputs.empty() && !inputs.contains(topic);
+}
+
 }  // namespace
 
 void note_missing_commits(const Model& model, const Fetch& delivery, bool is_member,
@@ -39,6 +58,9 @@ void note_missing_commits(const Model& model, const Fetch& delivery, bool is_mem
   const auto is_own = [&](const Fact& fact) {
     return model.exchanges.at(fact.frame - 1).process.group == program;
   };
+  if (is_read_beside_input(model, delivery.topic, is_own)) {
+    return;
+  }
   std::set<uint64_t> commits;
   for (const Commit& commit : model.commits) {
     if (commit.topic == delivery.topic && is_own(commit)) {
@@ -67,8 +89,8 @@ void note_missing_commits(const Model& model, const Fetch& delivery, bool is_mem
   }
 }
 
-void note_other_clients(const Model& model, std::set<std::string> known,
-                        const std::vector<std::string>& selected, std::set<std::string>& notes) {
+void note_other_clients(const Model& model, std::set<std::string> known, const SearchScope& scope,
+                        std::set<std::string>& notes) {
   for_each<kafka::ShareFetchRequest, kafka::ShareFetchResponse>(
       model, [&](const Exchange& exchange, const auto& request, const auto*) {
         const std::string& client = *known.insert(model.fact_of(exchange).client_id).first;
@@ -79,14 +101,25 @@ void note_other_clients(const Model& model, std::set<std::string> known,
                           model.topic_named("", topic.topic_id), client));
         }
       });
+  const auto program_of = [&](const Fact& fact) {
+    return model.exchanges.at(fact.frame - 1).process.group;
+  };
+  // A service's admin client is no gap, and neither is a client of the test.
+  std::set<int> idle_services = scope.supervised;
   for (const Fact& request : model.requests) {
-    if (request.by_program() && known.insert(request.client_id).second) {
+    if (known.contains(request.client_id)) {
+      idle_services.erase(program_of(request));
+    }
+  }
+  for (const Fact& request : model.requests) {
+    if (request.by_program() && known.insert(request.client_id).second &&
+        (scope.supervised.empty() || idle_services.contains(program_of(request)))) {
       notes.insert(
           fmt::format("Left out: the client '{}', because it did not write, read or commit.",
                       request.client_id));
     }
   }
-  for (const std::string& client : selected) {
+  for (const std::string& client : scope.clients) {
     if (!known.contains(client)) {
       notes.insert(fmt::format("Left out: the client '{}', because it never connected.", client));
     }

@@ -10,17 +10,18 @@
 
 #include "labs/grader/diagnoses/run_output.h"
 #include "labs/grader/model/model.h"
+#include "labs/testing/fault_search.h"
 
 namespace kraftlab {
 
 // Adds a note if the program that fetched these records committed nothing, or ended before
-// auto-commit could run.
+// auto-commit could run. A lookup table or a restored state gets no note.
 void note_missing_commits(const Model& model, const Fetch& delivery, bool is_member,
                           std::set<std::string>& notes);
 
-// `known` are the client ids that wrote, fetched or committed; `selected` are those of --client.
-void note_other_clients(const Model& model, std::set<std::string> known,
-                        const std::vector<std::string>& selected, std::set<std::string>& notes);
+// `known` are the client ids that wrote, fetched or committed.
+void note_other_clients(const Model& model, std::set<std::string> known, const SearchScope& scope,
+                        std::set<std::string>& notes);
 
 // The ids of the command's clients that write or read records.
 std::set<std::string> writers_and_readers(const Model& model);

@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include <chrono>
 #include <csignal>
 #include <string>
 #include <vector>
@@ -14,6 +15,11 @@ namespace kraftlab {
 
 // Tells a supervisor to stop its service with SIGTERM, and to start it again.
 inline constexpr int restart_signal = SIGUSR1;
+// Tells a supervisor to start a second copy of its service, which it does not restart.
+inline constexpr int second_copy_signal = SIGUSR2;
+
+// The time from SIGTERM to SIGKILL, as in `docker stop`.
+inline constexpr std::chrono::seconds grace_period(10);
 
 inline std::vector<pid_t> service_processes(pid_t group) {
   return processes_with("LAB_PROCESS_GROUP=" + std::to_string(group));

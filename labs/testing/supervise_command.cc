@@ -8,6 +8,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstring>
+#include <optional>
 #include <thread>
 
 #include "labs/cli/command_kit.h"
@@ -25,20 +26,42 @@ constexpr int supervised_starts_max = 10;
 // env(1) exits with 126, or with 127, if it cannot start the command.
 constexpr int unstartable_status = 126;
 constexpr std::chrono::milliseconds supervisor_interval(20);
-constexpr std::chrono::seconds grace_period(10);  // from SIGTERM to SIGKILL, as in `docker stop`
 
 std::atomic<int> supervisors_ending = 0;
 std::atomic<bool> is_restart_wanted = false;
+std::atomic<bool> is_second_copy_wanted = false;
 
-// Returns once nothing of this start runs. A wrapper script may exit before its service does.
-void await_service(Process& process) {
+// Returns when the service has exited, or must stop. Meanwhile it runs the second copy of a handover
+// (handover.h), and reports that copy's exit.
+Result<> watch_service(Process& process, const std::string& run, const Command& command) {
   const auto now = std::chrono::steady_clock::now;
+  std::optional<Process> second;
   while (supervisors_ending == 0 && !is_restart_wanted &&
          !process.wait_until(now() + supervisor_interval)) {
+    if (is_second_copy_wanted.exchange(false)) {
+      fmt::print(stderr, "kraftlab: a second copy of the service starts, for a handover\n");
+      auto started = TRY(Process::start(command));
+      second.emplace(std::move(started));
+    }
+    if (second && second->wait_until(now()) && service_processes(second->pid()).empty()) {
+      fmt::print(stderr, "kraftlab: the second copy ended with status {}\n", second->exit_code());
+      TRY(ask_nodes_of_run(run, fmt::format("exited {}", second->pid())));
+      second.reset();
+    }
   }
+  if (second) {
+    signal_service(second->pid(), SIGKILL);
+  }
+  return {};
+}
+
+// Returns once nothing of this start runs. A wrapper script may exit before its service does.
+void stop_service(Process& process) {
+  const auto now = std::chrono::steady_clock::now;
   Deadline deadline = now();
   if (const int ending = supervisors_ending; ending != 0 || is_restart_wanted) {
     signal_service(process.pid(), ending != 0 ? ending : SIGTERM);
+    signal_service(process.pid(), SIGCONT);  // A handover may have paused the service.
     deadline += grace_period;
     // When the supervisor itself is stopped, whoever stopped it decides how long to wait.
     while (ending != 0 && !process.wait_until(now() + grace_period)) {
@@ -80,12 +103,14 @@ int register_and_exec(const std::string& run, std::vector<std::string> command) 
 }
 
 Result<int> keep_running(const std::string& run, const std::vector<std::string>& command) {
-  std::vector<std::string> arguments = command;
-  arguments.insert(arguments.begin(), {program_beside("kraftlab"), "supervise", "--"});
+  Command start{.arguments = command, .names_its_group = true};
+  start.arguments.insert(start.arguments.begin(), {program_beside("kraftlab"), "supervise", "--"});
   for (int starts = 1;; ++starts) {
     is_restart_wanted = false;
-    auto process = TRY(Process::start({.arguments = arguments, .names_its_group = true}));
-    await_service(process);
+    auto process = TRY(Process::start(start));
+    const Result<> watched = watch_service(process, run, start);
+    stop_service(process);
+    TRY(watched);
     const int status = process.exit_code();
     if (supervisors_ending != 0) {
       return status;
@@ -131,6 +156,7 @@ int supervise(const std::vector<std::string>& command) {
     std::signal(signal, [](int number) { supervisors_ending = number; });
   }
   std::signal(restart_signal, [](int /*number*/) { is_restart_wanted = true; });
+  std::signal(second_copy_signal, [](int /*number*/) { is_second_copy_wanted = true; });
   prctl(PR_SET_PDEATHSIG, SIGTERM);  // a test that is killed leaves no service behind
   const auto status = keep_running(run, command);
   return status ? *status : refuse(status.error().message);

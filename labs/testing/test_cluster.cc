@@ -109,6 +109,16 @@ std::string random_cluster_id() {
   return kafka::Uuid{any(device) >> 1, any(device)}.to_string();
 }
 
+// Port 0 stands for any free ports.
+Result<> check_ports(uint16_t port, size_t nodes) {
+  if (const auto taken = port != 0 ? Cluster::taken_port(port, nodes) : std::nullopt) {
+    return refusal(
+        fmt::format("port {} on 127.0.0.1 is already in use", *taken),
+        "stop its program, or choose another port. The nodes also use some of the next 410");
+  }
+  return {};
+}
+
 int setting_or(const std::vector<std::string>& settings, const std::string& name, int usual) {
   for (const std::string& setting : settings) {
     if (setting.starts_with(name + "=")) {
@@ -125,7 +135,13 @@ int setting_or(const std::vector<std::string>& settings, const std::string& name
 Result<std::unique_ptr<TestCluster>> TestCluster::start(const std::filesystem::path& dist,
                                                         const TestClusterPlan& plan) {
   std::unique_ptr<TestCluster> made(new TestCluster);
+  std::vector<HandoverPlan> handovers;
   for (const std::string& option : plan.faults) {
+    auto handover = TRY(parse_handover(option));
+    if (handover) {
+      handovers.push_back(std::move(*handover));
+      continue;
+    }
     const auto faults = TRY(parse_faults(option, plan.nodes));
     std::ranges::copy(faults, std::back_inserter(made->faults_));
   }
@@ -137,12 +153,7 @@ Result<std::unique_ptr<TestCluster>> TestCluster::start(const std::filesystem::p
       .recording = true,
       .takes_faults = true,
       .is_secure = plan.is_secure};
-  if (const auto taken =
-          plan.port != 0 ? Cluster::taken_port(plan.port, nodes.roles.size()) : std::nullopt) {
-    return refusal(
-        fmt::format("port {} on 127.0.0.1 is already in use", *taken),
-        "stop its program, or choose another port. The nodes also use some of the next 410");
-  }
+  TRY(check_ports(plan.port, nodes.roles.size()));
   for (const std::string& setting : plan.settings) {
     const std::string line = TRY(property_line(setting));
     nodes.settings += line;
@@ -173,6 +184,9 @@ Result<std::unique_ptr<TestCluster>> TestCluster::start(const std::filesystem::p
       .partitions = setting_or(plan.settings, "num.partitions", 1),
       .replicas = setting_or(plan.settings, "default.replication.factor", std::min(plan.nodes, 3))};
   TRY(made->create(plan.topics));
+  for (const HandoverPlan& handover : handovers) {
+    TRY(made->plan_handover(handover));
+  }
   if (plan.has_registry) {
     auto registry = TRY(start_registry({.dist = dist,
                                         .folder = made->folder_->path(),

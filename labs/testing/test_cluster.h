@@ -18,7 +18,7 @@
 //   unfired                  the planned faults that have had no effect, one a line
 //   recording                the evidence file so far
 //   logs N                   the log of that node's latest start
-//   supervision              JSON: is there an `outage`, how many `starts`, which supervisors `gave_up` or `finished`
+//   supervision              JSON: is there an `outage` or a handover, how many `starts`, which supervisors `gave_up` or `finished`
 //
 // A supervisor (supervise_command.cc) reports on the process group of each start:
 //
@@ -30,6 +30,7 @@
 // Thread: one.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -47,6 +48,7 @@
 #include "labs/local/cluster/cluster.h"
 #include "labs/local/os/temporary_folder.h"
 #include "labs/local/services/registry_process.h"
+#include "labs/testing/handover.h"
 #include "labs/testing/stored_offsets.h"
 
 namespace kraftlab {
@@ -70,6 +72,9 @@ class TestCluster {
   const std::map<int, pid_t>& supervised() const { return supervised_; }
   // How many services have exited with status 0 by themselves.
   size_t finished_services() const { return finished_.size(); }
+  // The process groups of those services.
+  std::set<int> finished_programs() const;
+  const std::optional<Handover>& handover() const { return handover_; }
   // Tells which of the planned faults the fault search has added. Only those can excuse a commit.
   Result<> set_search_fault(const std::string& option);
   bool has_excused_commit() const { return has_excused_commit_; }
@@ -80,7 +85,7 @@ class TestCluster {
   // planned fault needs it.
   int marks_fd();
   // For each fault that has fired since the last call, does what follows its `then`, or kills the
-  // program.
+  // program. Also takes the next step of a handover.
   Result<> follow_marks();
 
  private:
@@ -97,6 +102,9 @@ class TestCluster {
   static Result<std::vector<PlannedFault>> parse_faults(const std::string& option, int nodes);
   Result<> add_faults(const std::string& option);
   Result<> remove_faults(const std::string& option);
+  Result<> plan_handover(const HandoverPlan& plan);
+  Result<> remove_handover(const HandoverPlan& plan);
+  Result<> advance_handover();
   // Sends the line to one node, or to every node if `node` is 0.
   Result<> tell_nodes(int node, const std::string& line);
   Result<> follow(const kafka::Fault& fault, const Fired& fired);
@@ -131,6 +139,9 @@ class TestCluster {
   std::vector<PlannedFault> search_fault_;
   bool has_excused_commit_ = false;
   std::map<int, pid_t> supervised_;
+  std::set<int> exited_;  // The process groups whose exit a supervisor has reported.
+  std::optional<Handover> handover_;
+  std::chrono::steady_clock::time_point next_handover_look_;
   std::set<pid_t> gave_up_;
   std::set<pid_t> finished_;
   bool records_whole_ = false;

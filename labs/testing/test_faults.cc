@@ -97,6 +97,9 @@ Result<std::vector<TestCluster::PlannedFault>> TestCluster::parse_faults(const s
 }
 
 Result<> TestCluster::set_search_fault(const std::string& option) {
+  if (handover_ && handover_->plan().text() == kafka::trim(option)) {
+    return {};
+  }
   search_fault_ = TRY(parse_faults(option, cluster_->size()));
   return {};
 }
@@ -116,6 +119,10 @@ Result<> TestCluster::tell_nodes(int node, const std::string& line) {
 }
 
 Result<> TestCluster::add_faults(const std::string& option) {
+  const auto handover = TRY(parse_handover(option));
+  if (handover) {
+    return plan_handover(*handover);
+  }
   const auto added = TRY(parse_faults(option, cluster_->size()));
   for (const PlannedFault& planned : added) {
     if (planned.node != 0 && cluster_->pid(planned.node) == 0) {
@@ -134,6 +141,10 @@ Result<> TestCluster::add_faults(const std::string& option) {
 }
 
 Result<> TestCluster::remove_faults(const std::string& option) {
+  const auto handover = TRY(parse_handover(option));
+  if (handover) {
+    return remove_handover(*handover);
+  }
   const auto removed = TRY(parse_faults(option, cluster_->size()));
   for (const PlannedFault& one : removed) {
     const auto is_same = [&](const PlannedFault& planned) {
@@ -196,6 +207,9 @@ Result<> TestCluster::follow(const kafka::Fault& fault, const Fired& fired) {
 }
 
 Result<> TestCluster::follow_marks() {
+  if (std::chrono::steady_clock::now() >= next_handover_look_) {
+    TRY(advance_handover());
+  }
   if (marks_fd() < 0) {
     return {};
   }
@@ -214,13 +228,14 @@ Result<> TestCluster::follow_marks() {
 }
 
 Result<std::string> TestCluster::unfired() {
+  TRY(advance_handover());
+  std::string lines = handover_ && !handover_->is_complete() ? handover_->plan().text() + "\n" : "";
   if (faults_.empty()) {
-    return "";
+    return lines;
   }
   TRY(flush_recordings());
   const std::string file = TRY(watch().read());
   const auto entries = TRY(kafka::evidence::read_all(file));
-  std::string lines;
   for (const auto& [node, fault, has_failed, added_us, outages_us] : faults_) {
     const bool has_fired = std::ranges::any_of(entries, [&](const kafka::evidence::Entry& entry) {
       return entry.type == kafka::evidence::Type::Fault &&

@@ -61,7 +61,7 @@ Result<std::string> TestCluster::supervision() {
   if (std::ranges::any_of(faults_, [](const auto& one) { return one.fault.for_ms > 0; })) {
     TRY(read_new_entries());
   }
-  bool has_outage = false;
+  bool has_outage = handover_ && handover_->delays_input();
   for (const PlannedFault& planned : faults_) {
     for (const int64_t began_us : std::views::values(planned.outages_us)) {
       has_outage = has_outage || (realtime_us() - began_us) / 1000 < planned.fault.for_ms;
@@ -72,6 +72,16 @@ Result<std::string> TestCluster::supervision() {
                                   {"gave_up", gave_up_},
                                   {"finished", finished_}}) +
          "\n";
+}
+
+std::set<int> TestCluster::finished_programs() const {
+  std::set<int> programs;
+  for (const auto& [program, supervisor] : supervised_) {
+    if (finished_.contains(supervisor)) {
+      programs.insert(program);
+    }
+  }
+  return programs;
 }
 
 Result<> TestCluster::expire(int process_group, bool has_exited) {
@@ -117,8 +127,9 @@ std::optional<Result<std::string>> TestCluster::answer_supervisor(
     finished_.insert(process(1));
   } else if (words[0] != "exited" || process(1) == 0) {
     return std::nullopt;
-  } else if (const auto expired = expire(process(1), true); !expired) {
-    return Result<std::string>(std::unexpected(expired.error()));
+  } else {
+    exited_.insert(process(1));
+    return expire(process(1), true).transform([] { return std::string(); });
   }
   return Result<std::string>("");
 }

@@ -9,6 +9,8 @@
 #include <unordered_map>
 #include <utility>
 
+#include "labs/grader/diagnoses/service_inputs.h"
+
 namespace kraftlab {
 namespace {
 
@@ -23,9 +25,11 @@ int process_of(const Model& model, const Fact& fact) {
 // and not committed by then. So the commit that completes all of those certainly includes it.
 class CoveringCommits {
  public:
-  explicit CoveringCommits(const Model& model) : model_(model) {
+  CoveringCommits(const Model& model, const RunOutput& baseline) : model_(model) {
+    auto topics = inputs_by_process(model, baseline);
     for (const Fetch& fetch : model.fetches) {
-      if (fetch.by_program() && fetch.is_delivery() && process_of(model, fetch) != 0) {
+      if (fetch.by_program() && fetch.is_delivery() && process_of(model, fetch) != 0 &&
+          topics[process_of(model, fetch)].contains(fetch.topic)) {
         inputs_[process_of(model, fetch)][{fetch.topic, fetch.partition}].fetches.push_back(&fetch);
       }
     }
@@ -159,7 +163,7 @@ void add_risks_of_topic(const Model& model, const Attempts& records, const Topic
 }  // namespace
 
 Risks risks_in(const Model& model, const RunOutput& baseline) {
-  CoveringCommits commits(model);
+  CoveringCommits commits(model, baseline);
   std::map<std::string, Attempts> topics;
   for (const Record& record : model.records | std::views::filter(&Fact::by_program)) {
     topics[record.topic].push_back(&record);

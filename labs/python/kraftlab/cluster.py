@@ -270,7 +270,7 @@ class Cluster:
     def _looks(self, timeout: float) -> Iterator[None]:
         """Yields at least once, and once more after a supervisor has given up.
 
-        Injected faults do not use up the timeout: an outage stops its clock, and a service's restart resets it.
+        Injected faults do not use up the timeout: an outage or a handover stops its clock, and a restart resets it.
         """
         left, before, starts = timeout, time.monotonic(), 0
         while True:

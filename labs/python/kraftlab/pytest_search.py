@@ -14,7 +14,8 @@ from kraftlab.program import KraftlabError, find_program
 _INCOMPLETE, _CANNOT_SEARCH = 2, 125  # exit statuses of `kraftlab run`
 
 _FAULT = r"(?:error|lose|refuse|delay|mark|hold|crash|rebalance) (?:[A-Z]|reading |writing ).*"
-_RESULT_ID = re.compile(rf"([^\[]+::[^\[]+(?:\[.*\])?)\[({_FAULT})\]")
+_HANDOVER = r"handover \S+ at offsets \d+ and \d+"
+_RESULT_ID = re.compile(rf"([^\[]+::[^\[]+(?:\[.*\])?)\[({_FAULT}|{_HANDOVER})\]")
 
 Outcome = Literal["passed", "failed", "skipped"]
 
@@ -115,6 +116,7 @@ class FaultSearch:
         item.session.testscollected += len(runs) - 1
         broken = sum(run["outcome"] == "broken" for run in runs)
         self._summary.append(f"{item.nodeid}: {broken} of {len(runs) - 1} faults broke the test.")
+        self._summary += found["untested_handovers"]
         for run in runs:
             if run["outcome"] == "broken":
                 _report(item, run["fault"], "failed", run["text"])
