@@ -37,7 +37,7 @@ install(DIRECTORY ${CMAKE_BINARY_DIR}/locale DESTINATION ${INSTALLED_ROOT}/build
 
 # The notes and the labs send their readers to the broker's code and to the compose files.
 install(DIRECTORY broker compose labs notes protocol DESTINATION ${INSTALLED_ROOT} USE_SOURCE_PERMISSIONS
-        REGEX "/labs/(packaging|python/kraftlab|cli/commands\\.txt)$" EXCLUDE
+        REGEX "/labs/(packaging|cli/commands\\.txt)$" EXCLUDE
         PATTERN __pycache__ EXCLUDE PATTERN "*.crt" EXCLUDE)
 install(FILES ${PACKAGING}/packages.txt ${PACKAGING}/packages_elsewhere.txt DESTINATION ${INSTALLED_ROOT}/labs/packaging)
 install(DIRECTORY tests/labs/mutants DESTINATION ${INSTALLED_ROOT}/tests/labs FILES_MATCHING PATTERN "*.py"

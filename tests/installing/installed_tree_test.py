@@ -165,6 +165,14 @@ def test_a_users_own_text_is_not_adapted(shell):
     assert "./lab up" in json.loads(shell("kraftlab replay './lab up' --json 2>/dev/null", status=1))["error"]
 
 
+def test_the_example_runs_with_the_installations_plugin_and_keeps_the_users_changes(shell):
+    assert "pytest --every-fault test_totals.py::test_totals" in shell("kraftlab example")
+    pytest_command = f"PATH=/usr/bin:/bin {sys.executable} -B -m pytest test_totals.py::test_totals"
+    assert "1 passed" in shell(f"cd work/example; {pytest_command}")
+    shell("echo mine >work/example/totals.py; kraftlab example")
+    assert (shell.home / "work/example/totals.py").read_text() == "mine\n"
+
+
 def test_help_manual_and_completion_have_the_commands_for_learners_and_teachers(shell, tree):
     commands = set(re.findall(r"^([a-z-]+) cmd_", (ROOT / "labs/cli/commands.txt").read_text(), re.MULTILINE))
     wanted = commands - CHECKOUT_COMMANDS

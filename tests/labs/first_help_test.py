@@ -15,7 +15,7 @@ TOPICS = {
     "doctor drill",
     "broker": "up down status env logs console tap diagnose reset-broker modernize completion",
     "clusters": "switch cluster",
-    "tests": "run supervise",
+    "tests": "run supervise example",
     "teaching": "class export verify author",
     "contributing": "build test twin lint sim bench release",
 }

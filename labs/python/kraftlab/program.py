@@ -22,9 +22,10 @@ class Program:
 
 
 def find_program() -> Program:
-    """Returns the wheel's kraftlab, or else a checkout's, or else the one on the PATH."""
+    """Returns the kraftlab of this wheel or installation, or else a checkout's, or else the one on the PATH."""
     on_path = shutil.which("kraftlab")
-    packed = PACKAGE / "_tree/bin/kraftlab"
+    is_in_installation = PACKAGE.match("lib/kraftlab/labs/python/kraftlab")
+    packed = (PACKAGE.parents[4] if is_in_installation else PACKAGE / "_tree") / "bin/kraftlab"
     if packed.exists():
         return Program(packed, "kraftlab" if on_path else shlex.quote(str(packed)))
     named = os.environ.get("KRAFTLAB_ROOT")
