@@ -63,16 +63,35 @@ bool note_dropped_buffer(const Model& model, const Record& input, const Effect& 
   return true;
 }
 
+// `is_overtaken` says that the commit followed the confirmed write of a later input, before this
+// input's write was even sent. Such a program waits for its writes, and chooses the wrong offset.
+Message early_commit_advice(const Commit& commit, bool is_overtaken) {
+  if (is_overtaken) {
+    return msg(
+        "a crash at this moment loses the record. A later record was finished first, and its "
+        "commit "
+        "covers all earlier offsets. Commit only up to the first unfinished record");
+  }
+  if (!commit.transactional_id.empty()) {
+    return msg(
+        "a crash at this moment loses the record. Write it in the transaction that commits "
+        "its offset");
+  }
+  return msg(
+      "a crash at this moment loses the record. Write, wait with {}, and only then "
+      "commit. That order needs {}",
+      terms::flush, terms::no_auto_commit);
+}
+
 Finding too_early(const Model& model, const Commit& commit, const Record& input,
-                  const Effect& effect, const std::vector<const Record*>& attempts) {
+                  const Effect& effect, const std::vector<const Record*>& attempts,
+                  bool is_overtaken) {
   Finding finding = fail_with(
       {.expected = msg("an offset is committed after the broker has confirmed its record in {}",
                        effect.topic),
        .saw = msg("frame {}: the commit of offset {} came before the broker had confirmed {}",
                   commit.frame, commit.offset, effect.value ? shown(*effect.value) : "null"),
-       .advice = msg("a crash at this moment loses the record. Write, wait with {}, and only then "
-                     "commit. That order needs {}",
-                     terms::flush, terms::no_auto_commit)},
+       .advice = early_commit_advice(commit, is_overtaken)},
       true);
   if (attempts.empty() && !note_dropped_buffer(model, input, effect, finding)) {
     note_unsent_effect(model, effect, finding);
@@ -100,6 +119,11 @@ std::optional<Finding> early_commit(const Model& model, std::string_view source,
     written[{record.topic, record.value}].push_back(&record);
   }
   const std::vector<Record> inputs = model.log(source);
+  const auto attempts_at = [&](const Effect& effect) {
+    std::vector<const Record*> attempts = written[{effect.topic, effect.value}];
+    std::erase_if(attempts, [&](const Record* write) { return write->frame <= effect.after; });
+    return attempts;
+  };
   // For each partition, the offset below which the inputs have been checked.
   std::map<int32_t, int64_t> judged;
   for (const Commit& commit : model.commits_for(source)) {
@@ -112,16 +136,21 @@ std::optional<Finding> early_commit(const Model& model, std::string_view source,
       return write->is_committed() && write->acks != 0 && !is_held_at(model, *write, commit) &&
              is_done_before(model, *write, commit);
     };
+    const auto is_finished_last_input = [&](const Record& input) {
+      return input.partition == commit.partition && input.offset == commit.offset - 1 &&
+             std::ranges::any_of(attempts_at(effect_of(input)), is_in_time);
+    };
     for (const Record& input : inputs) {
       if (input.partition != commit.partition || input.offset < first ||
           input.offset >= commit.offset) {
         continue;
       }
       const Effect effect = effect_of(input);
-      std::vector<const Record*> attempts = written[{effect.topic, effect.value}];
-      std::erase_if(attempts, [&](const Record* write) { return write->frame <= effect.after; });
+      const std::vector<const Record*> attempts = attempts_at(effect);
       if (!effect.topic.empty() && std::ranges::none_of(attempts, is_in_time)) {
-        return too_early(model, commit, input, effect, attempts);
+        const bool is_unsent = attempts.empty() || attempts.front()->frame > commit.frame;
+        return too_early(model, commit, input, effect, attempts,
+                         is_unsent && std::ranges::any_of(inputs, is_finished_last_input));
       }
     }
   }
