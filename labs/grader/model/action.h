@@ -35,6 +35,11 @@ struct KillProgram {
   static constexpr const char* format = "kill program {}";
   int program = 0;
 };
+// Asks the program to stop with SIGTERM. It runs until it exits, and only an action starts it again.
+struct StopProgram {
+  static constexpr const char* format = "send SIGTERM to program {}";
+  int program = 0;
+};
 // Suspends the program with SIGSTOP, as if its machine were suspended.
 struct SuspendProgram {
   static constexpr const char* format = "suspend program {}";
@@ -313,14 +318,16 @@ struct Note {
 };
 
 // parse_action() picks the first of these types whose format matches the text.
-using Any = std::variant<
-    StartProgram, KillProgram, SuspendProgram, SuspendProgramFor, ResumeProgram, CrashAtCommit,
-    CrashProgram, AbortTransaction, SendLines, SendList, AppendList, RunSql, KillNode, PauseNode,
-    CutLink, CutNode, HealNode, HealAll, RestartNode, KeepGroupsOn, ChangePassword, Intrude,
-    Setting, Answer, Table, SettingsRefused, ComposeRefused, BrokerRefused, ComposeRemark, Listens,
-    Publishes, HiddenToolCalled, Missing, NoSandbox, LookupFailed, Dialled, DeleteRecords, StopNode,
-    ServeOrder, SurveyReplicas, AddFault, AddFaultAtRestart, RemoveFault, FileLine, Replicas,
-    RestartSilent, RestartProgram, ReplaceProgram, DeliverCommit, BeginProbe, RefuseLookup, Note>;
+using Any =
+    std::variant<StartProgram, KillProgram, SuspendProgram, SuspendProgramFor, ResumeProgram,
+                 CrashAtCommit, CrashProgram, StopProgram, AbortTransaction, SendLines, SendList,
+                 AppendList, RunSql, KillNode, PauseNode, CutLink, CutNode, HealNode, HealAll,
+                 RestartNode, KeepGroupsOn, ChangePassword, Intrude, Setting, Answer, Table,
+                 SettingsRefused, ComposeRefused, BrokerRefused, ComposeRemark, Listens, Publishes,
+                 HiddenToolCalled, Missing, NoSandbox, LookupFailed, Dialled, DeleteRecords,
+                 StopNode, ServeOrder, SurveyReplicas, AddFault, AddFaultAtRestart, RemoveFault,
+                 FileLine, Replicas, RestartSilent, RestartProgram, ReplaceProgram, DeliverCommit,
+                 BeginProbe, RefuseLookup, Note>;
 
 }  // namespace action
 

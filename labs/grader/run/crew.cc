@@ -152,6 +152,9 @@ class Crew {
       case KillLeftovers:
         signal_all_with(programs_.members()[command.start].marker, SIGKILL);
         break;
+      case Terminate:
+        programs_.members()[command.start].process.signal_group(SIGTERM);
+        break;
       case Suspend:
         return programs_.suspend(command.start);
       case Resume:

@@ -30,8 +30,9 @@ struct LoopCommand {
     PrepareAct,      // The fixtures get ready for `act`, which runs in turn.
     PrepareRestart,  // The fixtures clean up after the last start of `act`.
     Launch,          // crew.cc starts the program `act`, and reports its process id.
-    Kill,            // Kill, KillLeftovers, Suspend and Resume signal the processes of `start`.
+    Kill,            // This kind and the next four signal the processes of `start`.
     KillLeftovers,
+    Terminate,
     Suspend,
     Resume,
     Sleep,

@@ -112,8 +112,8 @@ void Supervisor::carry_out(const Action& due) {
 void Supervisor::restart_rejected() {
   for (size_t start = 0; start < children_.size(); ++start) {
     const Child& one = children_[start];
-    const bool is_done =
-        one.exit_status == blocked_exit_status || (plan_.in_turn && one.exit_status == 0);
+    const bool is_done = one.is_asked_to_stop || one.exit_status == blocked_exit_status ||
+                         (plan_.in_turn && one.exit_status == 0);
     if (is_restartable(start) && !is_done && (one.is_rejected || restarts_left_ > 0)) {
       restarts_left_ = std::max(restarts_left_ - 1, 0);
       restart_exited(start);
@@ -166,15 +166,17 @@ Supervisor::Starts Supervisor::senders_of(const Fired& fired) const {
   return known.empty() ? alive(is_named) : known;
 }
 
-// Kills, suspends, resumes or restarts the action's program. Returns false for any other kind of
-// action.
+// Kills, stops, suspends, resumes or restarts the action's program. Returns false for any other
+// kind of action.
 bool Supervisor::signal_programs(const Action& due) {
   using namespace action;
-  if (is_one_of<RestartSilent, ReplaceProgram>(due)) {
+  if (is_one_of<RestartSilent, ReplaceProgram, StopProgram>(due)) {
     commands_.push_back({.kind = Kind::Record, .action = due});
   }
   if (const auto* kill = std::get_if<KillProgram>(&due)) {
     signal(Kind::Kill, alive_of(kill->program));
+  } else if (const auto* stop = std::get_if<StopProgram>(&due)) {
+    signal(Kind::Terminate, alive_of(stop->program));
   } else if (const auto* suspend = std::get_if<SuspendProgram>(&due)) {
     signal(Kind::Suspend, alive_of(suspend->program));
   } else if (const auto* resume = std::get_if<ResumeProgram>(&due)) {
@@ -205,6 +207,7 @@ void Supervisor::signal(Kind kind, const Starts& starts) {
   for (const size_t start : starts) {
     commands_.push_back({.kind = kind, .start = start});
     children_[start].is_killed = kind == Kind::Kill;
+    children_[start].is_asked_to_stop |= kind == Kind::Terminate;
   }
 }
 
@@ -224,8 +227,10 @@ void Supervisor::restart(size_t act) {
 }
 
 void Supervisor::restart_exited(size_t start) {
-  commands_.push_back({.kind = Kind::Announce,
-                       .line = msg("the program ended after that error, and starts again")});
+  if (!children_[start].is_asked_to_stop) {
+    commands_.push_back({.kind = Kind::Announce,
+                         .line = msg("the program ended after that error, and starts again")});
+  }
   commands_.push_back({.kind = Kind::KillLeftovers, .start = start});
   children_[start].is_restarted = true;
   restart(children_[start].act);

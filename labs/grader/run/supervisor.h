@@ -34,7 +34,8 @@ class Supervisor {
     int process = 0;  // The process id, which is 0 until crew.cc has reported it.
     std::optional<int> exit_status = {};  // Only a start that has ended by itself has one.
     bool is_killed = false;
-    bool is_rejected = false;   // The process got a planned error, so it may exit.
+    bool is_rejected = false;  // The process got a planned error, so it may exit.
+    bool is_asked_to_stop = false;
     bool is_restarted = false;  // It has exited, and another start has taken its place.
 
     [[nodiscard]] bool is_alive() const { return !exit_status && !is_killed; }

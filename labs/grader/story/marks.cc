@@ -85,6 +85,9 @@ struct ActionMark {
     return step(fmt::format("Node {} is back", heal.node));
   }
   Mark operator()(const action::HealAll&) const { return step("The network is restored"); }
+  Mark operator()(const action::StopProgram& stop) const {
+    return step(fmt::format("{} gets SIGTERM", name_of_act(run.acts, stop.program)));
+  }
   Mark operator()(const action::CrashAtCommit& crash) const {
     Mark mark = fault(fmt::format("{} crashes {} its database commit",
                                     name_of_act(run.acts, crash.program), crash.moment));

@@ -37,6 +37,7 @@ TEST(Action, HasTheWordsOfReleasedEvidence) {
       {Dialled{"inside", "broker:9092"}, "inside dials broker:9092"},
       {BeginProbe{"result"}, "One more input follows, and the broker rejects its result"},
       {RefuseLookup{3}, "The registry refuses to look up a schema, attempt 3"},
+      {StopProgram{2}, "send SIGTERM to program 2"},
       {ReplaceProgram{1}, "replace program 1 with a new start"},
       {DeliverCommit{"0", "3", "a: b"}, "the commit of producer 0 in epoch 3 arrives late: a: b"},
       {Note{"The intruder logs in"}, "The intruder logs in"}};

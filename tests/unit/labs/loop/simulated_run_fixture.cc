@@ -131,6 +131,8 @@ std::string SimulatedRun::execute(const LoopCommand& command) {
     case KillLeftovers:
       exit(process, 137);
       return fmt::format("kill what {} has left", process);
+    case Terminate:
+      return fmt::format("send SIGTERM to {}", process);
     case Suspend:
       note(command.start, ProgramState::Is::Suspended);
       return fmt::format("suspend {}", process);
