@@ -109,6 +109,7 @@ std::vector<Join> joins_of(const Model& model) {
                        fact.error == 0 ? answer->member_epoch : -1});
       if constexpr (requires { request.rebalance_timeout_ms; }) {
         joins.back().rebalance_timeout_ms = request.rebalance_timeout_ms;
+        joins.back().is_static = !request.instance_id.value_or("").empty();
       }
     }
   });
@@ -120,7 +121,8 @@ std::vector<Join> joins_of(const Model& model) {
             {fact, request.session_timeout_ms,
              has_one_timeout ? request.session_timeout_ms : request.rebalance_timeout_ms,
              answer != nullptr ? answer->members.size() : 0,
-             answer != nullptr ? answer->generation_id : -1});
+             answer != nullptr ? answer->generation_id : -1,
+             !request.group_instance_id.value_or("").empty()});
       });
   return in_frame_order(std::move(joins));
 }

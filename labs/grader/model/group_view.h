@@ -27,6 +27,7 @@ struct Join : MemberFact {
   // In the group then. The coordinator of a classic group tells it to the leader only, 0 to the others.
   size_t members = 0;
   int32_t generation = -1;  // or the member's epoch
+  bool is_static = false;   // Whether the member has a group.instance.id.
 };
 
 struct Leave : MemberFact {
