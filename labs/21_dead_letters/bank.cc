@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "labs/grader/model/action.h"
+#include "labs/grader/model/bank_view.h"
 #include "labs/grader/model/durations.h"
 #include "labs/grader/verdict/check.h"
 
@@ -107,8 +108,7 @@ std::vector<Action> bank_answers(const Model& model) {
     const std::string& at_last =
         order->receipt.empty() && was_in_retry ? order->later_refusal : order->receipt;
     const bool is_over = !at_last.empty() && charge.arrived_us - first_us >= order->busy_ms * 1000;
-    due.emplace_back(action::SendLines{
-        "answers", fmt::format("{}:{}", charge.offset, is_over ? at_last : order->refusal)});
+    due.push_back(bank_answer(charge, is_over ? at_last : order->refusal));
   }
   return due;
 }

@@ -1,6 +1,5 @@
-// Lab 21, the bank, which the grader plays. A worker writes an order to `charges`, and the bank answers in
-// `answers`, with the charge's offset as the key. So the broker sees every attempt, and only an attempt
-// reveals what becomes of an order.
+// Lab 21, what the bank (labs/grader/model/bank_view.h) answers. Only an attempt reveals what becomes of
+// an order.
 #pragma once
 
 #include <cstdint>

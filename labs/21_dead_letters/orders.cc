@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "labs/grader/model/bank_view.h"
 #include "labs/grader/model/group_view.h"
 
 namespace kraftlab {
@@ -36,16 +37,6 @@ Readers readers_of(const Model& model) {
   return readers;
 }
 
-std::map<std::string, const Record*> answers_by_key(const Model& model) {
-  std::map<std::string, const Record*> answers;
-  for (const Record& record : model.records) {
-    if (record.topic == "answers" && !record.by_program() && record.is_committed()) {
-      answers.try_emplace(record.key.value_or(""), &record);
-    }
-  }
-  return answers;
-}
-
 bool died_before_commit(const Model& model, const ChargedOrder& order, const Record& charge) {
   using Is = ProgramState::Is;
   const Is is = model.incarnations.at(static_cast<size_t>(charge.incarnation)).is;
@@ -62,19 +53,15 @@ bool died_before_commit(const Model& model, const ChargedOrder& order, const Rec
 
 void add_attempts(const Model& model, std::vector<ChargedOrder>& orders) {
   const Readers readers = readers_of(model);
-  const auto answers = answers_by_key(model);
   // The attempts so far, by an order's offset and a worker's start.
   std::map<std::pair<int64_t, int>, int> counts;
-  for (const Record& record : model.records) {
-    if (record.topic != "charges" || !record.is_committed()) {
-      continue;
-    }
+  for (const BankCall& call : bank_calls(model)) {
+    const Record& record = *call.charge;
     const auto order = std::ranges::find(orders, record.value, &OrderPlan::value);
     if (order == orders.end()) {
       continue;
     }
     const int worker = record.incarnation;
-    const auto answer = answers.find(std::to_string(record.offset));
     const Frame first = order->attempts.empty() ? record.frame : order->attempts[0].charge->frame;
     const bool was_rejected = std::ranges::any_of(model.records, [&](const Record& write) {
       return write.is_rejected && write.incarnation == worker && write.frame > first &&
@@ -82,7 +69,7 @@ void add_attempts(const Model& model, std::vector<ChargedOrder>& orders) {
     });
     order->attempts.push_back(
         {.charge = &record,
-         .answer = answer != answers.end() ? answer->second : nullptr,
+         .answer = call.answer,
          .is_steady = worker >= 0 && !readers.rejoined.contains(worker) && !was_rejected,
          .is_killed = worker >= 0 && died_before_commit(model, *order, record),
          .may_be_new = readers.of_orders.contains(worker) || readers.of_orders.contains(-1),
