@@ -30,7 +30,7 @@ READERS = [pytest.param(("kraftlab", "bash"), id="kraftlab"),
 # A note's topics begin with its name, or with this word of it.
 PREFIXES = {"client_errors": "errors", "client_tuning": "tuning",
             "consumer_group": "group", "dead_letters": "letters", "high_watermark": "watermark",
-            "leader_and_follower": "leader", "share_groups": "share"}
+            "leader_and_follower": "leader", "parallel_work": "parallel", "share_groups": "share"}
 OWN_TOPIC = "echo kept | kafka-console-producer.sh --bootstrap-server $BOOTSTRAP --topic mine"
 
 
