@@ -30,6 +30,7 @@
 #include "labs/24_connect/rules.h"
 #include "labs/25_operate/rules.h"
 #include "labs/26_shop/rules.h"
+#include "labs/30_slow_calls/rules.h"
 #include "labs/grader/declarative/declared_lab.h"
 #include "labs/grader/verdict/rule.h"
 
@@ -56,7 +57,7 @@ std::span<const LabCode> all_labs() {
       postgres_lab(),      incident_lab(),         own_broker_lab(),
       queue_lab(),         security_lab(),         dead_letters_lab(),
       schemas_lab(),       windows_lab(),          connect_lab(),
-      operate_lab(),       shop_lab(),
+      operate_lab(),       shop_lab(),             slow_calls_lab(),
   });
   return labs;
 }

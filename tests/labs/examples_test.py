@@ -23,7 +23,7 @@ from support.snippets import EXAMPLES, FENCED, FRAGMENTS, examples_in, fragments
 WRITTEN_MS = 1767225600000
 TOO_LARGE = r"(?i)too.large|larger than"
 STARTERS_VARIABLES = {"CLIENT_ID": "starter", "GROUP": "starter", "SOURCE": "unused", "ROLE": "shop", "STEP": "morning"}
-STARTERS_VARIABLES |= dict.fromkeys(("PAUSE_MS", "ATTEMPTS", "WINDOW_MS", "GRACE_MS"), "1")
+STARTERS_VARIABLES |= dict.fromkeys(("PAUSE_MS", "ATTEMPTS", "CALLS", "WINDOW_MS", "GRACE_MS"), "1")
 each_lab = pytest.mark.parametrize("folder", dict(LABS), ids=lambda folder: folder.name)
 
 
@@ -184,6 +184,26 @@ def prints(pattern):
     return check
 
 
+def prints_exactly(pattern, texts):
+    def check(trial):
+        assert re.findall(pattern, trial.run()) == texts
+
+    return check
+
+
+def leaves_its_group_at_sigterm(trial):
+    trial.give_one_record()
+    group = next(trial.groups)
+    environment = os.environ | trial.variables | {"READERS": group, "GIVEN": "record", "PYTHONUNBUFFERED": "1"}
+    output = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
+    with subprocess.Popen(trial.command, env=environment, cwd=trial.folder, **output) as program:
+        has_polled = any(line.endswith("0 records\n") for line in program.stdout)
+        program.terminate()
+        program.communicate()
+    assert has_polled and program.returncode == (143 if trial.example.language == "java" else 0)
+    assert trial.admin.describe_consumer_groups([group])[group].result().members == []
+
+
 def prints_the_records_time(trial):
     prints(r"\d+h\d+m" if trial.example.language == "go" else str(WRITTEN_MS))(trial)  # Go prints the age
 
@@ -264,6 +284,9 @@ CHECKS = {
     "23-step1": prints_the_records_time,
     "23-step2": prints("3600000 300000"),
     "23-step4": commits_in_a_transaction,
+    "30-step1": prints_exactly(r"\w+ is new", ["Oslo is new", "Rome is new"]),
+    "30-step2": prints_exactly(r"frost -?\d", ["frost -3", "frost -1"]),
+    "30-step3": leaves_its_group_at_sigterm,
 }
 # What the learner's program does next, where an example only prepares a value.
 SEQUELS = {

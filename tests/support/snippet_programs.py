@@ -140,6 +140,7 @@ CPP_PARAMETERS = {
              void write(std::string, std::string, std::string)""",
     "20": "RdKafka::Event& event",
     "21": "Record record, Bank& bank, Writer& writer, int pause_ms, int attempts_max",
+    "30": "Orders& orders, Bank& bank, Writer& paid, int calls_max, const Consumer& consumer",
 }
 
 
@@ -200,8 +201,10 @@ GO_PACKAGES = [
         "fmt",
         "log",
         "os",
+        "os/signal",
         "strconv",
         "strings",
+        "syscall",
         "time",
     ),
     *(f"github.com/twmb/franz-go/pkg/{name}" for name in ("kgo", "kmsg", "sasl/scram")),
@@ -216,6 +219,7 @@ GO_PARAMETERS = {
     "12": "worker string, output *kgo.Record",
     "17": "totals map[string]int",
     "19": "order *kgo.Record",
+    "30": "unpaid []*Order",
 }
 
 
@@ -307,6 +311,7 @@ JAVA_PARAMETERS = {
     "19": "ConsumerRecord<String, String> order",
     "20": "Scanner orders",
     "21": "Bank bank",
+    "30": "List<Order> unpaid",
 }
 
 

@@ -23,7 +23,7 @@ const std::map<std::string_view, std::pair<int, uint32_t>> pinned_checksums = {
     {"16", {8, 0xe690b09c}}, {"17", {7, 0x01eaf637}}, {"18", {2, 0xf4844490}},
     {"19", {5, 0x243ba5e6}}, {"20", {4, 0xc93c2f68}}, {"21", {4, 0x973a99f7}},
     {"22", {5, 0x5c67dce6}}, {"23", {5, 0x8a4ed936}}, {"24", {1, 0xf6df207d}},
-    {"25", {1, 0x45dd2faf}}, {"26", {4, 0x2ba8f064}},
+    {"25", {1, 0x45dd2faf}}, {"26", {4, 0x2ba8f064}}, {"30", {1, 0x58033d35}},
 };
 
 // FNV-1a, because std::hash differs between libraries.
