@@ -93,3 +93,19 @@ def test_windows_show_event_time_and_the_late_record(console, tmp_path):
     expect(picture.get_by_role("img")).to_have_accessible_name(re.compile(r"records in windows, 2 late"))
     expect(picture.locator(".delayed")).to_have_count(4)
     expect(picture.locator(".window.closed").first).to_contain_text("Σ")
+
+
+def test_calls_show_the_unpaid_orders_below_the_committed_offset(console, tmp_path):
+    for run, has_loss in (("step_1", True), ("step_3", False)):
+        verdict = stored_runs.restore(tmp_path, "30", run)
+        command = [LABS, "evidence", verdict["run"], "--document", "--packed"]
+        console.answers[f"/api/runs/{run}"] = json.loads(subprocess.check_output(command, env=environment_of(tmp_path)))
+        console.open(f"/run/{run}")
+        picture = console.page.get_by_role("figure", name="calls")
+        expect(picture).to_be_visible()
+        console.page.keyboard.press("End")
+        expect(picture).to_contain_text("Earlier, at SIGKILL")
+        at_kill = picture.locator(".orders").nth(1)
+        expect(at_kill.get_by_role("button", name="call is open")).to_have_count(1)
+        expect(at_kill.locator(".is-paid")).to_have_count(9)
+        assert ("a restart skips them: 0, 1" in picture.inner_text()) == has_loss

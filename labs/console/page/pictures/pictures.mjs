@@ -1,6 +1,7 @@
 // Draws a run's pictures at the cursor. labs/grader/story/pictures/ computes and describes their data.
 import { placeOf } from '../model/messages.mjs';
 import { h } from '../view.mjs';
+import { calls } from './calls.mjs';
 import { deliveries } from './deliveries.mjs';
 import { lag } from './lag.mjs';
 import { segments } from './segments.mjs';
@@ -27,7 +28,7 @@ import { windows } from './windows.mjs';
  */
 
 /** @type {Record<string, (picture: any, scene: Scene) => unknown>} */
-const kinds = { deliveries, lag, segments, tables, transactions, windows };
+const kinds = { calls, deliveries, lag, segments, tables, transactions, windows };
 
 /** @type {WeakMap<Run, Map<number | undefined, string | undefined>>} */
 const senders = new WeakMap();
@@ -74,7 +75,7 @@ export function pictures(player, frames, width) {
 export const picturedIn = (run) =>
   new Set(
     run.pictures.flatMap((picture) =>
-      (picture.kind === 'deliveries' ? [picture] : (picture.logs ?? [])).map(({ topic, partition }) =>
+      (['calls', 'deliveries'].includes(picture.kind) ? [picture] : (picture.logs ?? [])).map(({ topic, partition }) =>
         placeOf(topic, partition),
       ),
     ),

@@ -24,6 +24,7 @@ void add_tables(Json& pictures, const Model& model);
 void add_lag(Json& pictures, const Model& model);
 void add_windows(Json& pictures, const Model& model);
 void add_deliveries(Json& pictures, const Model& model);
+void add_calls(Json& pictures, const Model& model);
 
 // Returns a key or value shortened to 80 bytes. Null stays null.
 Json excerpt(const std::optional<std::string>& text);

@@ -44,6 +44,7 @@ nlohmann::ordered_json pictures_of(const Model& model) {
   pictures::add_tables(all, model);
   pictures::add_lag(all, model);
   pictures::add_deliveries(all, model);
+  pictures::add_calls(all, model);
   pictures::add_windows(all, model);
   pictures::add_transactions(all, model);
   return all;

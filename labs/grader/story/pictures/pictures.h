@@ -7,6 +7,7 @@
 //   tables        a database                                 tables.cc
 //   lag           a quota or a throttled consumer            lag.cc
 //   deliveries    records that a share group acquired        deliveries.cc
+//   calls         a bank that holds calls                    calls.cc
 //   windows       a topic with event times, and windows      windows.cc
 //
 // A picture covers the whole run. Whatever changes is a list in the order of `time_us`, so the page
