@@ -229,7 +229,7 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
                                        : "so leave out --engine kafka"));
   }
   if (options.engine == "kafka") {
-    if (!code->make_data(0).nodes.empty()) {
+    if (code->make_data(0).nodes.size() > 1) {
       return kafka::fail(
           kafka::ErrorCode::InvalidRequest,
           fmt::format("lab {} runs on a cluster, which --engine kafka does not start", lab.id));

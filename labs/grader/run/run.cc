@@ -27,6 +27,7 @@
 #include "labs/grader/run/topic_setup.h"
 #include "labs/grader/sandbox/sandbox.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/ending.h"
 #include "labs/local/os/local_time.h"
 #include "labs/local/os/source_files.h"
 #include "labs/local/os/stderr_tee.h"
@@ -42,10 +43,10 @@ namespace fs = std::filesystem;
 
 constexpr int port_tries = 5;
 
-// The error probe adds its faults during the run.
+// The error probe adds its faults during the run, and so does the cue of a lab with nodes.
 bool takes_faults(const RunData& data) {
   const LabCode* lab = find_lab(data.lab);
-  return !data.faults.empty() || (lab != nullptr && lab->error_probe != nullptr);
+  return !data.faults.empty() || !data.nodes.empty() || (lab != nullptr && lab->error_probe != nullptr);
 }
 
 std::string properties(const fs::path& folder, const RunData& data, const std::string& listeners,
@@ -214,9 +215,9 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   const auto registry = TRY(add_registry(program, plan, data, broker.bootstrap));
   const int64_t began_us = realtime_us();
   CrewPlan crew{.program = program,
-                .in_turn = !data.together,
+                .in_turn = !runs_until_stopped(data),
                 .fixtures = std::move(fixtures),
-                .cue = lab.cue,
+                .cue = plan.is_trial && lab.trial_cue != nullptr ? lab.trial_cue : lab.cue,
                 .idle_limit_s = lab.idle_limit_s};
   crew.carry_out = [&](const Action& due) -> Result<> {
     if (const auto* abort = std::get_if<action::AbortTransaction>(&due)) {
@@ -227,7 +228,11 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
       return write_run_file(folder / "lab-data" / more->file,
                             fmt::format("{}\n", fmt::join(data.list(more->list), "\n")), true);
     }
-    if (is_one_of<action::AddFault>(due)) {
+    if (const auto* commit = std::get_if<action::DeliverCommit>(&due)) {
+      TRY(deliver_commit(broker.bootstrap, *commit));
+      return add_deed(folder, due);
+    }
+    if (is_one_of<action::AddFault, action::RemoveFault>(due)) {
       return write_run_file(folder / "faults", to_text(due) + "\n", true);
     }
     return send_input(broker.bootstrap, data, due);
@@ -242,6 +247,15 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   }
   TRY(broker.stop_recorders());
   return end;
+}
+
+// Apache Kafka takes the place of a cluster's only node. It creates its internal topics itself, and
+// the lab's cue adds the faults.
+Result<RunEnd> run_beside_only_node(const RunPlan& plan, const LabCode& lab, RunData data,
+                                    const fs::path& folder) {
+  data.faults.clear();
+  std::erase_if(data.topics, [](const TopicPlan& topic) { return topic.name.starts_with("__"); });
+  return run_beside_broker(plan, lab, data, folder);
 }
 
 }  // namespace
@@ -296,7 +310,9 @@ Result<RunFolder> run_solution(const LabCode& lab, const RunPlan& plan) {
   StderrTee errors([&](std::string_view bytes) {
     return folds ? planned.pass(bytes) : std::string(bytes);
   });
+  const bool replaces_node = plan.kafka && !data.nodes.empty();
   auto ended = lab.run != nullptr      ? lab.run(plan, data, folder)
+               : replaces_node         ? run_beside_only_node(plan, lab, data, folder)
                : !data.nodes.empty()   ? run_beside_cluster(plan, lab, data, folder)
                : !data.compose.empty() ? run_composed(plan, data, folder)
                                        : run_beside_broker(plan, lab, data, folder);
