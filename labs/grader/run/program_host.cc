@@ -74,6 +74,12 @@ class ProgramHost : public RunFixture {
       crew.program.environment["STATE_DIR"] = writable("state");
       TRY(make_empty_folder(writable("state")));
     }
+    for (size_t act = 0; act < data.acts.size(); ++act) {
+      if (state_folder(act) != writable("state")) {
+        data.acts[act]["STATE_DIR"] = state_folder(act);
+        TRY(make_empty_folder(state_folder(act)));
+      }
+    }
     if (!data.watched_files.empty()) {
       crew.program.environment["LAB_OUT"] = writable("out");
       TRY(make_empty_folder(writable("out")));
@@ -89,7 +95,7 @@ class ProgramHost : public RunFixture {
     if (run_.is_whole()) {
       TRY(expire_latest_start(run_.folder / "evidence", run_.bootstrap, act));
     }
-    return make_empty_folder(writable("state"));
+    return make_empty_folder(state_folder(act));
   }
 
   Result<> poll() override {
@@ -103,9 +109,15 @@ class ProgramHost : public RunFixture {
   }
 
  private:
-  fs::path writable(const char* name) const {
+  fs::path writable(const std::string& name) const {
     const fs::path solution = fs::absolute(run_.plan.solution);
     return (needs_sandbox(solution) ? solution.parent_path() : run_.folder) / name;
+  }
+
+  // The copies of a service run as if on different machines.
+  fs::path state_folder(size_t act) const {
+    const bool is_copy = act > 0 && run_.data.acts.at(act).contains("INSTANCE");
+    return writable(is_copy ? fmt::format("state-{}", act + 1) : "state");
   }
 
   PortClaims claims_;

@@ -1,8 +1,8 @@
 // The machine of a learner's program, as far as a lab provides it (run_data.h):
 //
-//   STATE_DIR   a service's folder. It is empty after each restart, and the sessions and
-//               transactions of the start before have ended, as their timeouts would end them
-//               (session_expiry.h)
+//   STATE_DIR   a service's folder, one for each INSTANCE. It is empty after each restart, and the
+//               sessions and transactions of the start before have ended, as their timeouts would
+//               end them (session_expiry.h)
 //   LAB_OUT     a folder that stays. Each new line of a watched file becomes a deed
 //   a port      for each variable that asks for one
 #pragma once

@@ -175,6 +175,10 @@ bool Supervisor::signal_programs(const Action& due) {
   }
   if (const auto* kill = std::get_if<KillProgram>(&due)) {
     signal(Kind::Kill, alive_of(kill->program));
+    if (!plan_.data.services.empty()) {  // The others need not wait for its session's timeout.
+      commands_.push_back(
+          {.kind = Kind::PrepareRestart, .act = static_cast<size_t>(kill->program - 1)});
+    }
   } else if (const auto* stop = std::get_if<StopProgram>(&due)) {
     signal(Kind::Terminate, alive_of(stop->program));
   } else if (const auto* suspend = std::get_if<SuspendProgram>(&due)) {
