@@ -11,6 +11,7 @@
 #include "labs/grader/course/catalog.h"
 #include "labs/grader/course/startable.h"
 #include "labs/grader/declarative/guarantee.h"
+#include "labs/grader/declarative/handover.h"
 #include "labs/grader/declarative/large_file.h"
 #include "labs/grader/declarative/schedule.h"
 #include "labs/grader/model/json_text.h"
@@ -98,6 +99,9 @@ Finding judge_stage(const Model& model, size_t stage) {
     if (auto violation = first_violation(task, model)) {
       return std::move(*violation);
     }
+    if (auto unsettled = unsettled_group(task, model, wave + 1, expected)) {
+      return std::move(*unsettled);
+    }
   }
   if (stage >= waves[wave].stage && (wave + 1 < waves.size() || awaits_failover(task, model) ||
                                      awaits_response(model) || awaits_large_file(task, model))) {
@@ -121,12 +125,18 @@ Finding stays_in_scope(const Model& model) {
   for (const auto& [topic, partitions] : task_of(model.run).inputs) {
     scope.commits.push_back(topic);
   }
+  // Kafka Streams commits the offsets of a KTable.
+  for (const auto& [topic, partitions] : task_of(model.run).tables) {
+    scope.commits.push_back(topic);
+  }
   return *check_without_large_file(task_of(model.run), model,
                                    [&](const Model& rest) { return check_scope(rest, scope); });
 }
 
+template <bool IsTrial>
 std::vector<Action> cue(const Model& model) {
-  return due_actions(task_of(model.run), model, !first_violation(task_of(model.run), model));
+  const Task& task = task_of(model.run);
+  return due_actions(task, model, !first_violation(task, model), IsTrial);
 }
 
 // Builds the LabCode of one declarative lab, and owns the rules and texts that the LabCode points
@@ -150,11 +160,11 @@ class DeclaredLab {
              .make_data = [this](uint64_t seed) { return data_of(seed); },
              .rules = rules_,
              .make_files = [this](uint64_t seed) { return large_file_of(task_of(data_of(seed))); },
-             .cue = cue,
-             .idle_limit_s = 20};
+             .cue = cue<false>,
+             .idle_limit_s = task_.idle_limit_s,
+             .trial_cue = cue<true>};
     code_.program_with_large_requests = large_file_program(task_);
-    if (std::ranges::any_of(task_.stages,
-                            [](const Stage& one) { return one.faults.contains("rejection"); })) {
+    if (task_.has_fault("rejection")) {
       code_.planned_errors = rejection_texts;
     }
   }

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "labs/grader/declarative/handover.h"
 #include "labs/grader/declarative/large_file.h"
 #include "labs/grader/declarative/schedule.h"
+#include "labs/grader/declarative/stale_state.h"
 #include "labs/grader/declarative/takeover.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/basic_mistakes.h"
@@ -162,9 +164,14 @@ void note_fault_before(const Model& model, const Difference& wrong, Finding& fin
   }
 }
 
-Finding check_values(const Model& model, const ExpectedTopic& wanted, const Message& expected) {
+Finding check_values(const Task& task, const Model& model, const ExpectedTopic& wanted,
+                     const Message& expected) {
   return check_topic(model, wanted, expected, [&](const Difference& wrong, Finding& finding) {
-    if (wrong.kind != Difference::Kind::Missing &&
+    if (wrong.kind == Difference::Kind::Surplus &&
+        diagnose_stale_state(task, model, wanted, wrong.record, finding)) {
+      return;
+    }
+    if (wrong.kind != Difference::Kind::Missing && has_takeover(task) &&
         diagnose_takeover(model, wrong.record, finding)) {
       return;
     }
@@ -205,9 +212,9 @@ void note_other_topic(Waves waves, Finding& finding) {
 
 // Where repeats are allowed, a repeat looks like a later, equal output. So only the first of
 // several equal outputs must be in order.
-Finding check_outputs(const Model& model, ExpectedTopic wanted) {
+Finding check_outputs(const Task& task, const Model& model, ExpectedTopic wanted) {
   if (wanted.times == Times::ExactlyOnce) {
-    return check_values(model, wanted, msg("{} has each output exactly once", wanted.topic));
+    return check_values(task, model, wanted, msg("{} has each output exactly once", wanted.topic));
   }
   ExpectedTopic firsts = wanted;
   std::set<std::pair<std::optional<std::string>, std::optional<std::string>>> seen;
@@ -221,7 +228,7 @@ Finding check_outputs(const Model& model, ExpectedTopic wanted) {
     return order;
   }
   wanted.ordering = Ordering::Any;
-  return check_values(model, wanted, msg("{} has each output at least once", wanted.topic));
+  return check_values(task, model, wanted, msg("{} has each output at least once", wanted.topic));
 }
 
 std::optional<Finding> scattered_key(const Model& model, const std::string& topic) {
@@ -295,13 +302,40 @@ std::optional<Finding> unshared_progress(const Task& task, const Model& model) {
   return std::nullopt;
 }
 
+// The next wave's restart or handover waits until the program has committed all of its input, so that
+// no timing decides which records it gets again.
+std::optional<Finding> uncommitted_input(const Task& task, const Model& model) {
+  const std::vector<Wave> waves = waves_of(task);
+  const size_t next = current_wave(model) + 1;
+  if (next >= waves.size() || !task.stages[waves[next].stage].moves_state()) {
+    return std::nullopt;
+  }
+  for (const auto& [topic, partitions] : task.inputs) {
+    std::map<int32_t, int64_t> committed;
+    for (const Commit& commit : model.commits_for(topic)) {
+      committed[commit.partition] =
+          commit.effective != 0 ? commit.offset : committed[commit.partition];
+    }
+    for (const Record& input : model.log(topic)) {
+      if (input.offset >= committed[input.partition]) {
+        return fail_with(
+            {msg("the program commits its offsets"),
+             msg("no commit has passed offset {} in partition {} of {}", input.offset,
+                 input.partition, topic),
+             msg("after the broker has confirmed a record's outputs, commit its offset plus one")});
+      }
+    }
+  }
+  return std::nullopt;
+}
+
 std::optional<Finding> wrong_output(const Task& task, const Model& model, Waves waves) {
   std::optional<Finding> missing;
   for (const auto& [topic, partitions] : task.outputs) {
     if (auto scattered = task.is_ordered ? scattered_key(model, topic) : std::nullopt) {
       return scattered;
     }
-    Finding finding = check_outputs(model, expected_in(topic, task, waves, model));
+    Finding finding = check_outputs(task, model, expected_in(topic, task, waves, model));
     if (finding.outcome == Outcome::Fail && finding.final) {
       note_other_topic(waves, finding);
       return finding;
@@ -337,7 +371,10 @@ std::optional<Finding> violation_in(const Task& task, const Model& model) {
     return early;
   }
   if (!task.is_job()) {
-    return wrong ? wrong : unshared_progress(task, model);
+    return colliding_instances(task, model)
+        .or_else([&] { return wrong; })
+        .or_else([&] { return unshared_progress(task, model); })
+        .or_else([&] { return uncommitted_input(task, model); });
   }
   if (wrong) {
     wrong->final = has_exited;

@@ -8,11 +8,15 @@
 #include <utility>
 
 #include "broker/evidence/faults.h"
+#include "labs/grader/declarative/handover.h"
 #include "labs/grader/declarative/large_file.h"
 #include "labs/grader/declarative/takeover.h"
 #include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
+#include "labs/grader/model/ownership_view.h"
 #include "labs/grader/run/run_monitor.h"
+#include "labs/grader/run/topic_setup.h"
+#include "labs/grader/verdict/slow_restore.h"
 #include "labs/local/os/words.h"
 #include "protocol/base64.h"
 
@@ -36,15 +40,6 @@ std::string list_name(size_t wave, const std::string& topic, bool is_aborted) {
 
 std::string encoded(const std::optional<std::string>& text) {
   return text ? kafka::to_base64(std::vector<uint8_t>(text->begin(), text->end())) : "-";
-}
-
-// Encodes an input as a line for a TopicPlan with `in_base64`.
-std::string line_of(const Input& input, bool is_keyed) {
-  std::string line = (is_keyed ? encoded(input.key) + ":" : "") + encoded(input.value);
-  for (const auto& [name, value] : input.headers) {
-    line += fmt::format(" {}:{}", encoded(name), encoded(value));
-  }
-  return line;
 }
 
 std::string names_of(const std::map<std::string, int>& topics) {
@@ -136,6 +131,45 @@ void plan_topics(const Task& task, RunData& data) {
   for (const char* name : {"__consumer_offsets", "__transaction_state"}) {
     data.topics.push_back({.name = name, .replicas = replicas_from(output_leader + 1, task, 1)});
   }
+}
+
+// One fetch returns only a few of a table's records, as it would of a large table. Otherwise a single
+// response could have the whole table ahead of the input, and a program would pass without waiting.
+void plan_tables(const Task& task, RunData& data) {
+  for (const TaskRecord& record : task.table_records) {
+    data.lists[".table-" + record.topic].push_back(line_of(record, true));
+  }
+  for (const auto& [name, partitions] : task.tables) {
+    data.broker["fetch.max.bytes"] = "1024";
+    data.lists[compacted_list].push_back(name);
+    data.topics.push_back({.name = name,
+                           .fill = ".table-" + name,
+                           .keyed = true,
+                           .replicas = replicas_from(output_leader + 1, task, partitions),
+                           .unbatched = true,
+                           .in_base64 = true});
+  }
+}
+
+// Restarts the program, and delays its first fetch of each table or of each topic that it has written.
+void restart_with_slow_reads(const Task& task, const Model& model, size_t stage,
+                             std::vector<Action>& due) {
+  std::set<std::string> topics;
+  if (task.stages[stage].faults.contains("slow-table")) {
+    for (const auto& [name, partitions] : task.tables) {
+      topics.insert(name);
+    }
+  } else {
+    for (const Record& record : model.records) {
+      if (record.by_program() && !task.inputs.contains(record.topic)) {
+        topics.insert(record.topic);
+      }
+    }
+  }
+  for (const std::string& name : topics) {
+    due.push_back(slow_restore({name}, hold_ms));
+  }
+  due.emplace_back(action::CrashProgram{1, fmt::format("stage {}", stage + 1)});
 }
 
 bool uses_transactions(const Model& model) {
@@ -295,24 +329,12 @@ void send_wave(const Task& task, const RunData& data, size_t wave, std::vector<A
 
 }  // namespace
 
-std::vector<Wave> waves_of(const Task& task) {
-  std::vector<Wave> waves;
-  for (size_t stage = 0; stage < task.stages.size(); ++stage) {
-    std::span<const Input> left = task.stages[stage].inputs;
-    const bool is_whole = task.is_job() || task.stages[stage].faults.empty();
-    const auto has_outputs = [](const Input& input) { return !input.outputs.empty(); };
-    auto productive = std::ranges::count_if(left, has_outputs);
-    for (int parts = is_whole ? 1 : 3; !left.empty(); --parts) {
-      size_t size = 0;
-      for (auto share = (productive + parts - 1) / parts; share > 0; --share, --productive) {
-        while (!has_outputs(left[size++])) {
-        }
-      }
-      waves.push_back({stage, productive > 0 ? left.first(size) : left});
-      left = left.subspan(waves.back().inputs.size());
-    }
+std::string line_of(const TaskRecord& record, bool is_keyed) {
+  std::string line = (is_keyed ? encoded(record.key) + ":" : "") + encoded(record.value);
+  for (const auto& [name, value] : record.headers) {
+    line += fmt::format(" {}:{}", encoded(name), encoded(value));
   }
-  return waves;
+  return line;
 }
 
 size_t current_wave(const Model& model) {
@@ -351,7 +373,13 @@ void plan_run(const Task& task, RunData& data) {
                       {"offsets.topic.num.partitions", "1"},
                       {"transaction.state.log.num.partitions", "1"},
                       {"replica.fetch.backoff.ms", "100"}});
+  plan_tables(task, data);  // They come first, so that their timestamps are older than any input's.
   plan_topics(task, data);
+  for (const auto& [name, partitions] : task.inputs) {
+    if (task.has_fault("handover")) {
+      data.lists[handover_list].push_back(name);
+    }
+  }
   for (int number = 1; const Stage& stage : task.stages) {
     std::ranges::copy(broker_faults(task, stage), std::back_inserter(data.faults));
     if (task.is_job()) {
@@ -395,36 +423,48 @@ bool awaits_response(const Model& model) {
   });
 }
 
-std::vector<Action> due_actions(const Task& task, const Model& model, bool is_complete) {
+std::vector<Action> due_actions(const Task& task, const Model& model, bool is_complete,
+                                bool is_trial) {
   std::vector<Action> due;
   send_wave(task, model.run, 0, due);
   kill_leader_at_its_write(task, model, due);
-  const bool awaits_commit = continue_takeover(task, model, due);
+  const std::vector<Wave> waves = waves_of(task);
+  const size_t next = current_wave(model) + 1;
+  const bool awaits_commit = has_takeover(task) && continue_takeover(task, model, due);
+  if (!is_trial) {
+    continue_handover(task, model, next - 1, due);
+  }
   if (is_complete && awaits_large_file(task, model)) {
     begin_large_file(task, due);
     return due;
   }
-  const std::vector<Wave> waves = waves_of(task);
-  if (const size_t next = current_wave(model) + 1;
-      is_complete && !awaits_commit && !awaits_response(model) && next < waves.size()) {
-    const size_t stage = waves[next].stage;
-    due.emplace_back(action::Note{fmt::format(wave_format, stage + 1, next + 1)});
-    change_faults(task, model, waves, next, due);
-    const bool is_first = stage != waves[next - 1].stage;
-    const bool rebalances = is_first && task.stages[stage].faults.contains("rebalance");
-    if (is_first) {
-      begin_stage(task, model, stage, due);
-    }
-    if (rebalances) {
-      hold_for_rebalance(task, waves[next], due);
-    }
-    if (begins_takeover(task, waves, next)) {
-      begin_takeover(task, model, due);
-    }
+  if (!is_complete || awaits_commit || awaits_response(model) || next >= waves.size() ||
+      (!is_trial && !prepare_handover(task, model, next, due))) {
+    return due;
+  }
+  const size_t stage = waves[next].stage;
+  const std::set<std::string>& faults = task.stages[stage].faults;
+  due.emplace_back(action::Note{fmt::format(wave_format, stage + 1, next + 1)});
+  change_faults(task, model, waves, next, due);
+  const bool is_first = stage != waves[next - 1].stage;
+  const bool rebalances = is_first && faults.contains("rebalance");
+  if (is_first) {
+    begin_stage(task, model, stage, due);
+  }
+  if (rebalances) {
+    hold_for_rebalance(task, waves[next], due);
+  }
+  if (begins_takeover(task, waves, next)) {
+    begin_takeover(task, model, due);
+  }
+  if (faults.contains(is_first ? "slow-table" : "restart")) {
+    restart_with_slow_reads(task, model, stage, due);
+  }
+  if (is_trial || !is_shared_wave(task, next)) {
     send_wave(task, model.run, next, due);
-    for (int program = 2; rebalances && program <= task.instances; ++program) {
-      due.emplace_back(action::StartProgram{program});
-    }
+  }
+  for (int program = 2; rebalances && program <= task.instances; ++program) {
+    due.emplace_back(action::StartProgram{program});
   }
   return due;
 }

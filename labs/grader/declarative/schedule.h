@@ -3,7 +3,7 @@
 #pragma once
 
 #include <optional>
-#include <span>
+#include <string>
 
 #include "labs/grader/declarative/task.h"
 #include "labs/grader/model/action.h"
@@ -11,12 +11,9 @@
 
 namespace kraftlab::declarative {
 
-struct Wave {
-  size_t stage = 0;
-  std::span<const Input> inputs;
-};
+// Encodes a record as a line for a TopicPlan with `in_base64`.
+std::string line_of(const TaskRecord& record, bool is_keyed);
 
-std::vector<Wave> waves_of(const Task& task);
 size_t current_wave(const Model& model);
 
 // Returns the number of the last frame before the current stage, or 0 in the first stage.
@@ -36,7 +33,8 @@ bool awaits_failover(const Task& task, const Model& model);
 bool awaits_response(const Model& model);
 
 // Returns the grader's actions for the run so far. `is_complete` says that the outputs of the
-// current wave are correct.
-std::vector<Action> due_actions(const Task& task, const Model& model, bool is_complete);
+// current wave are correct. A trial kills no program, so it has no handover.
+std::vector<Action> due_actions(const Task& task, const Model& model, bool is_complete,
+                                bool is_trial);
 
 }  // namespace kraftlab::declarative

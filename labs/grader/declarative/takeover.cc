@@ -21,7 +21,8 @@ constexpr int64_t restore_turn_us = 2'000'000;
 std::set<std::string> state_topics(const Task& task, const Model& model) {
   std::set<std::string> topics;
   for (const Fetch& fetch : model.fetches) {
-    if (fetch.by_program() && !fetch.topic.empty() && !task.inputs.contains(fetch.topic)) {
+    if (fetch.by_program() && !fetch.topic.empty() && !task.inputs.contains(fetch.topic) &&
+        !task.tables.contains(fetch.topic)) {
       topics.insert(fetch.topic);
     }
   }
@@ -43,15 +44,6 @@ void replace_program(const Task& task, const Model& model, uint64_t before_frame
 bool is_slow_fetch(const Model& model, const Fact& request) {
   const kafka::Fault& plan = model.exchanges.at(request.frame - 1).fault.plan();
   return plan.action == FaultAction::Delay && plan.api == kafka::ApiKey::Fetch;
-}
-
-// Returns the transaction that the stalled commit would end, or null.
-const Transaction* transaction_of(const Model& model, const StalledCommit& commit) {
-  auto latest_first = model.transactions | std::views::reverse;
-  const auto found = std::ranges::find_if(latest_first, [&](const Transaction& one) {
-    return one.transactional_id == commit.transactional_id && one.began.frame < commit.frame;
-  });
-  return found != latest_first.end() ? &*found : nullptr;
 }
 
 // Whether the restarted program has had time to restore its state. One that waits for the old
@@ -77,13 +69,31 @@ bool has_had_its_turn(const Model& model, const StalledCommit& commit) {
 
 }  // namespace
 
+const Transaction* transaction_of(const Model& model, const StalledCommit& commit) {
+  auto latest_first = model.transactions | std::views::reverse;
+  const auto found = std::ranges::find_if(latest_first, [&](const Transaction& one) {
+    return one.transactional_id == commit.transactional_id && one.began.frame < commit.frame;
+  });
+  return found != latest_first.end() ? &*found : nullptr;
+}
+
+Action delivery_of(const StalledCommit& commit) {
+  return action::DeliverCommit{.producer_id = std::to_string(commit.producer_id),
+                               .epoch = std::to_string(commit.producer_epoch),
+                               .transactional_id = commit.transactional_id};
+}
+
+bool has_takeover(const Task& task) {
+  return std::ranges::count(task.stages, std::set<std::string>{"crash"}, &Stage::faults) > 0;
+}
+
 void begin_takeover(const Task& task, const Model& model, std::vector<Action>& due) {
   if (state_topics(task, model).empty()) {
     return;
   }
   if (std::ranges::any_of(model.transactions,
                           [](const Transaction& one) { return one.began.by_program(); })) {
-    due.emplace_back(action::AddFault{"stall EndTxn at request 1"});
+    due.emplace_back(action::AddFault{stall_commit});
   } else {
     replace_program(task, model, UINT64_MAX, due);
   }
@@ -102,9 +112,7 @@ bool continue_takeover(const Task& task, const Model& model, std::vector<Action>
     return false;
   }
   if (has_had_its_turn(model, *commit)) {
-    due.emplace_back(action::DeliverCommit{.producer_id = std::to_string(commit->producer_id),
-                                           .epoch = std::to_string(commit->producer_epoch),
-                                           .transactional_id = commit->transactional_id});
+    due.push_back(delivery_of(*commit));
   }
   return true;
 }

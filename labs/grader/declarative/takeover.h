@@ -1,5 +1,5 @@
 // The takeover tests how a service restores its state. A service has state if it has read a topic
-// besides its inputs. Other restarts test little of that, because the grader ends the old transaction
+// besides its inputs and tables. Other restarts test little of that, because the grader ends the old transaction
 // for the program, and the next crash replaces a wrong state before it shows.
 //
 //   1. The program is killed. If it uses transactions, its commit is then still on its way to the broker.
@@ -19,6 +19,15 @@
 #include "labs/grader/verdict/verdict.h"
 
 namespace kraftlab::declarative {
+
+// This fault keeps a program's next commit on its way to the broker, until delivery_of() it.
+inline constexpr const char* stall_commit = "stall EndTxn at request 1";
+Action delivery_of(const StalledCommit& commit);
+
+// Returns the transaction that the stalled commit would end, or null.
+const Transaction* transaction_of(const Model& model, const StalledCommit& commit);
+
+bool has_takeover(const Task& task);
 
 // Both functions add their actions to `due`. continue_takeover() returns whether the killed
 // program's commit has yet to arrive.

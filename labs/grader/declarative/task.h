@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -29,22 +30,47 @@ struct Stage {
   std::string title;
   std::set<std::string> faults;
   std::vector<Input> inputs;
+
+  // Whether the stage makes the program rebuild its state. Such a stage has no other fault.
+  [[nodiscard]] bool moves_state() const {
+    return faults.contains("restart") || faults.contains("handover") ||
+           faults.contains("slow-table");
+  }
+  // Returns into how many waves a service's inputs are divided, at most.
+  [[nodiscard]] int waves() const {
+    if (faults.empty() || faults.contains("slow-table")) {
+      return 1;
+    }
+    return faults.contains("restart") ? 2 : 3;
+  }
+};
+
+struct Wave {
+  size_t stage = 0;
+  std::span<const Input> inputs;
 };
 
 struct Task {
   int version = 1;
   int brokers = 1;
   int instances = 1;
+  int idle_limit_s = 20;
   bool is_exactly_once = false;
   bool is_ordered = true;
   std::map<std::string, int> inputs;  // Maps each input topic to its number of partitions.
   std::map<std::string, int> outputs;
+  std::map<std::string, int> tables;  // The compacted topics that are written before the run.
+  std::vector<TaskRecord> table_records;
   std::set<std::string> json_outputs;  // The output topics whose values are compared as JSON.
   std::vector<Stage> stages;
 
   // A job reads a file and exits, once for each stage. A service reads topics until it is stopped.
   [[nodiscard]] bool is_job() const { return inputs.empty(); }
+  [[nodiscard]] bool has_fault(const std::string& name) const;
 };
+
+// Divides the stages' inputs into the waves in which the grader sends them.
+std::vector<Wave> waves_of(const Task& task);
 
 // Returns the same spelling for all texts that mean the same JSON value. Any other text stays as it
 // is.

@@ -12,6 +12,7 @@
 #include "broker/client/common/replica_assignment.h"
 #include "broker/client/producer/producer.h"
 #include "labs/local/os/words.h"
+#include "protocol/api/00_produce.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/16_list_groups.h"
 #include "protocol/api/21_delete_records.h"
@@ -19,6 +20,7 @@
 #include "protocol/api/44_incremental_alter_configs.h"
 #include "protocol/api/49_alter_client_quotas.h"
 #include "protocol/base64.h"
+#include "protocol/record_batch.h"
 
 namespace kraftlab {
 namespace {
@@ -34,8 +36,12 @@ ToolResult<kafka::AdminClient> setup_client(const std::string& bootstrap) {
   return client;
 }
 
-ToolResult<> create_planned(const std::string& bootstrap, const TopicPlan& plan) {
+ToolResult<> create_planned(const std::string& bootstrap, const TopicPlan& plan,
+                            bool is_compacted) {
   kafka::CreateTopicsRequest::CreatableTopic topic;
+  if (is_compacted) {
+    topic.configs.push_back({"cleanup.policy", "compact"});
+  }
   topic.name = plan.name;
   topic.num_partitions = plan.replicas.empty() ? plan.partitions : -1;
   topic.replication_factor = plan.replicas.empty() ? 1 : -1;
@@ -206,6 +212,41 @@ ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
   return failure ? std::unexpected(*failure) : ToolResult<>{};
 }
 
+// The grader's Producer lets the key choose the partition, so this builds the request itself.
+ToolResult<> send_to_partition(const std::string& bootstrap, const std::string& topic,
+                               int32_t partition, const std::string& line) {
+  const kafka::ProducerRecord record =
+      record_in({.name = topic, .keyed = true, .in_base64 = true, .timed = true}, line);
+  std::vector<kafka::RecordHeader> headers;
+  headers.reserve(record.headers.size());
+  for (const auto& [name, value] : record.headers) {
+    headers.push_back({name, value.transform(kafka::bytes_of)});
+  }
+  const kafka::Bytes batch = kafka::BatchBuilder()
+                                 .add(record.timestamp_ms, record.key.transform(kafka::bytes_of),
+                                      record.value.transform(kafka::bytes_of), headers)
+                                 .build();
+  auto client = TRY(grader_client(bootstrap, "", {{"default.api.timeout.ms", setup_step_ms_max}}));
+  kafka::MetadataRequest lookup;
+  lookup.topics->push_back({.name = topic});
+  const auto metadata = TRY(client.ask<kafka::MetadataResponse>(kafka::any_node, lookup));
+  for (const auto& known : metadata.topics) {
+    for (const auto& place : known.partitions) {
+      if (place.partition_index == partition) {
+        const kafka::ProduceRequest request{
+            .acks = -1,
+            .timeout_ms = client.request_timeout_ms(),
+            .topic_data = {{topic, known.topic_id, {{partition, {.bytes = batch}}}}}};
+        const auto response = TRY(client.ask<kafka::ProduceResponse>(place.leader_id, request));
+        const int16_t error = response.responses.at(0).partition_responses.at(0).error_code;
+        return error == 0 ? ToolResult<>{} : std::unexpected(kafka::server_error(error));
+      }
+    }
+  }
+  return std::unexpected(
+      kafka::server_error(std::to_underlying(kafka::ErrorCode::UnknownTopicOrPartition)));
+}
+
 ToolResult<> delete_records_of(const std::string& bootstrap, const std::string& topic) {
   constexpr int64_t high_watermark = -1;
   auto client = TRY(kafka::AdminClient::make(bootstrap, {{"client.id", grader_client_id}}));
@@ -253,7 +294,8 @@ ToolResult<> start_from_earliest(const std::string& bootstrap, const std::string
 ToolResult<> set_up_run(const RunData& data, const std::string& bootstrap,
                         const std::function<void()>& after_step) {
   for (const TopicPlan& topic : data.topics) {
-    TRY(create_planned(bootstrap, topic));
+    TRY(create_planned(bootstrap, topic,
+                       std::ranges::count(data.list(compacted_list), topic.name) > 0));
     after_step();
     if (!topic.fill.empty()) {
       TRY(send_records(bootstrap, topic, data.list(topic.fill), "console-producer"));
@@ -337,6 +379,10 @@ Result<> send_input(const std::string& bootstrap, const RunData& data, const Act
                        not_prepared);
   };
   if (const auto* given = std::get_if<action::SendLines>(&due)) {
+    if (const auto place = split_at(':', given->topic); place.size() > 1) {
+      return with_reason(send_to_partition(bootstrap, place[0], std::stoi(place[1]), given->lines),
+                         not_prepared);
+    }
     return send(given->topic, split_at('\n', given->lines));
   }
   if (const auto* listed = std::get_if<action::SendList>(&due)) {

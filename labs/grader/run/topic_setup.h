@@ -14,6 +14,9 @@
 
 namespace kraftlab {
 
+// This list of a run's data names the planned topics that have cleanup.policy=compact.
+inline constexpr const char* compacted_list = ".compacted";
+
 // Returns an admin client with the client id grader_client_id. `login` is the path of a file with
 // more properties, or empty.
 kafka::ToolResult<kafka::AdminClient> grader_client(const std::string& bootstrap,
@@ -59,6 +62,7 @@ Result<> create_topics(const TopicMaker& maker, const std::vector<std::string>& 
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
                        const std::vector<std::string>& lines);
 // Carries out a SendLines, SendList or DeleteRecords action. Any other action is an error.
+// SendLines to TOPIC:PARTITION writes one record there. Its line is timed, keyed and in base64.
 Result<> send_input(const std::string& bootstrap, const RunData& data, const Action& due);
 
 // During a run: makes this broker the coordinator of all groups, unless a program has used one already.
