@@ -4,6 +4,7 @@ import { h } from '../view.mjs';
 import { calls } from './calls.mjs';
 import { deliveries } from './deliveries.mjs';
 import { lag } from './lag.mjs';
+import { owners } from './owners.mjs';
 import { segments } from './segments.mjs';
 import { tables } from './tables.mjs';
 import { transactions } from './transactions.mjs';
@@ -28,7 +29,7 @@ import { windows } from './windows.mjs';
  */
 
 /** @type {Record<string, (picture: any, scene: Scene) => unknown>} */
-const kinds = { calls, deliveries, lag, segments, tables, transactions, windows };
+const kinds = { calls, deliveries, lag, owners, segments, tables, transactions, windows };
 
 /** @type {WeakMap<Run, Map<number | undefined, string | undefined>>} */
 const senders = new WeakMap();

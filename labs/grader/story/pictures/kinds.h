@@ -21,6 +21,7 @@ inline constexpr int64_t cells_max = 500;
 void add_segments(Json& pictures, const Model& model);
 void add_transactions(Json& pictures, const Model& model);
 void add_tables(Json& pictures, const Model& model);
+void add_owners(Json& pictures, const Model& model);
 void add_lag(Json& pictures, const Model& model);
 void add_windows(Json& pictures, const Model& model);
 void add_deliveries(Json& pictures, const Model& model);

@@ -40,6 +40,7 @@ void sort_by_time(Json& list) {
 
 nlohmann::ordered_json pictures_of(const Model& model) {
   auto all = pictures::Json::array();
+  pictures::add_owners(all, model);
   pictures::add_segments(all, model);
   pictures::add_tables(all, model);
   pictures::add_lag(all, model);

@@ -2,6 +2,7 @@
 // What the run contains decides which ones it gets:
 //
 //   kind          if the run has                             described in
+//   owners        a handover of partitions                   owners.cc
 //   segments      a moved clock, retention or compaction     segments.cc
 //   transactions  a transaction                              transactions.cc
 //   tables        a database                                 tables.cc
