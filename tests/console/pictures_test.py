@@ -1,6 +1,7 @@
 """The pictures of a run page, drawn from the grader's documents of stored runs."""
 
 import json
+import lzma
 import re
 import subprocess
 import tarfile
@@ -109,3 +110,13 @@ def test_calls_show_the_unpaid_orders_below_the_committed_offset(console, tmp_pa
         expect(at_kill.get_by_role("button", name="call is open")).to_have_count(1)
         expect(at_kill.locator(".is-paid")).to_have_count(9)
         assert ("a restart skips them: 0, 1" in picture.inner_text()) == has_loss
+
+
+def test_a_stale_total_is_shown_with_the_owners_of_its_partition(console, tmp_path):
+    (tmp_path / "run").write_bytes(lzma.decompress(stored_runs.file_of("31", "wrong_restores_at_the_start").read_bytes()))
+    command = [LABS, "evidence", tmp_path / "run", "--document", "--packed"]
+    console.answers["/api/runs/1"] = json.loads(subprocess.check_output(command, env=environment_of(tmp_path)))
+    console.open("/run/1")
+    row = console.page.get_by_role("figure", name="owners").get_by_role("row").filter(has_text="✕")
+    expect(row.locator(".owner")).to_have_text(["instance 1", "instance 1", "instance 2", "instance 1"])
+    expect(row.get_by_role("cell").last).to_contain_text("✕")

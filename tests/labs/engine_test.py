@@ -64,7 +64,7 @@ def test_a_lab_judges_alike_on_apache_kafka(folder, lab, expect, scratch, tmp_pa
 @pytest.mark.long
 @pytest.mark.parametrize("lab, folder, solution", [
     pytest.param(lab["id"], folder, solution, id=f"{lab['id']}-{name_of(solution['path'])}")
-    for folder, lab in grading.LABS if lab["id"] in ("19", "23", "24") for solution in lab["solutions"]])
+    for folder, lab in grading.LABS if lab["id"] in ("19", "23", "24", "31") for solution in lab["solutions"]])
 def test_each_solution_is_judged_alike_on_a_new_apache_kafka(lab, folder, solution, tmp_path, compiled):
     """These labs need properties of the broker, or one without earlier groups."""
     grading.skip_without(solution["needs"])

@@ -287,6 +287,7 @@ CHECKS = {
     "30-step1": prints_exactly(r"\w+ is new", ["Oslo is new", "Rome is new"]),
     "30-step2": prints_exactly(r"frost -?\d", ["frost -3", "frost -1"]),
     "30-step3": leaves_its_group_at_sigterm,
+    "31-step1": reads_two_records,
 }
 # What the learner's program does next, where an example only prepares a value.
 SEQUELS = {
