@@ -90,9 +90,10 @@ void explain_missed_state(const Model& model, const Record& wrong, const Record&
     return;
   }
   finding.headline = msg("the state did not follow its partition");
-  finding.fault = msg("instance {} owned the partition, and wrote that value in frame {}. Then the "
+  finding.fault = msg("instance {} owned the partition, and wrote {} in frame {}. Then the "
                       "partition moved to instance {}",
-                      previous.program, previous.frame, wrong.program);
+                      previous.program, shown(previous.value.value_or("")), previous.frame,
+                      wrong.program);
   const auto commit = stalled_commit(model);
   const Transaction* late = commit ? transaction_of(model, *commit) : nullptr;
   if (late != nullptr && late->ended.frame < wrong.frame &&
