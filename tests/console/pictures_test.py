@@ -117,6 +117,6 @@ def test_a_stale_total_is_shown_with_the_owners_of_its_partition(console, tmp_pa
     command = [LABS, "evidence", tmp_path / "run", "--document", "--packed"]
     console.answers["/api/runs/1"] = json.loads(subprocess.check_output(command, env=environment_of(tmp_path)))
     console.open("/run/1")
-    row = console.page.get_by_role("figure", name="owners").get_by_role("row").filter(has_text="✕")
+    row = console.page.get_by_role("figure", name="owners").get_by_role("row").filter(has_text="✕").first
     expect(row.locator(".owner")).to_have_text(["instance 1", "instance 1", "instance 2", "instance 1"])
     expect(row.get_by_role("cell").last).to_contain_text("✕")

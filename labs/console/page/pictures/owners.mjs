@@ -21,8 +21,7 @@ function titleOf({ instances }, before) {
 
 /** @type {(output: Output, scene: Scene) => object} */
 function outputView({ frame, key, value, is_late }, scene) {
-  // A verdict quotes the wrong value first, and then its key.
-  const isWrong = !is_late && scene.quoted[0] === value && scene.quoted[1] === key;
+  const isWrong = scene.wrong.some((record) => record.frame === frame && record.value === value);
   const text = `${isWrong ? '✕ ' : ''}${key} ${valueText(value)}`;
   return frameLink(
     frame,

@@ -18,7 +18,7 @@ import { windows } from './windows.mjs';
  * @typedef {object} Run
  * @property {Picture[]} pictures
  * @property {{ frame?: number, who?: string }[]} entries
- * @property {{ rule: string, outcome: string, saw: string }[]} findings
+ * @property {{ rule: string, outcome: string, saw: string, records?: Scene['wrong'] }[]} findings
  * @property {{ of: (id?: string) => import('./scene.mjs').Actor }} cast
  * @property {Scene['place']} place
  * @property {Scene['when']} when
@@ -46,6 +46,7 @@ function sceneOf(player, frames, width) {
     width,
     frames,
     quoted: [...(failure?.saw ?? '').matchAll(/"([^"]*)"/g)].map((match) => match[1]).filter(Boolean),
+    wrong: failure?.records ?? [],
     sender: (frame) => run.cast.of(senders.get(run)?.get(frame)),
     go: (frame) => player.go(frame),
     place: (time) => run.place(time),

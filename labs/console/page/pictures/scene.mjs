@@ -11,6 +11,7 @@ import { h } from '../view.mjs';
  * @property {number} width The picture's width in pixels.
  * @property {Set<number>} frames The frame numbers of the requests at the cursor.
  * @property {string[]} quoted The keys and values that the selected rule's failure names.
+ * @property {{ frame: number, value: string }[]} wrong The records that this failure is about.
  * @property {(frame: number) => Actor | undefined} sender
  * @property {(frame: number) => void} go Moves the cursor to a request.
  * @property {(time: number) => number} place Returns a time's position on the time axis, from 0 to
