@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "broker/base/text.h"
-#include "labs/grader/course/path.h"
+#include "labs/grader/course/position.h"
 #include "labs/grader/course/current_lab.h"
 #include "labs/grader/run/run.h"
 #include "labs/local/os/installation.h"
@@ -154,8 +154,9 @@ Result<std::string> select_lab(const Places& places, const std::string& wanted) 
     return lab->id;
   }
   const auto chapters = TRY(load_chapters(places.labs()));
-  const Path path = TRY(load_path(places.labs(), chapters));
-  const LabFiles* next = first_lab_in(steps_ahead(path, chapters, progress_of(places)));
+  const Paths paths = TRY(load_paths(places.labs(), chapters));
+  const CoursePosition position = position_in_course(paths, chapters, progress_of(places));
+  const PathStep* next = position.next_lab();
   const std::string command =
       next != nullptr ? adapted("./lab start {}", next->id) : adapted("./lab list");
   return kafka::fail(kafka::ErrorCode::InvalidRequest,

@@ -9,11 +9,11 @@
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/cli/lab_material.h"
+#include "labs/cli/path_commands.h"
 #include "labs/cli/python_client.h"
 #include "labs/cli/quiz.h"
 #include "labs/cli/work_texts.h"
 #include "labs/grader/course/chapters.h"
-#include "labs/grader/course/path.h"
 #include "labs/grader/course/solution_client.h"
 #include "labs/grader/course/starters.h"
 #include "labs/grader/run/run.h"
@@ -117,34 +117,6 @@ void print_first_steps(const Places& places, const LabFiles& lab) {
   }
 }
 
-Message time_of(int minutes) {
-  constexpr int hour = 60;
-  return minutes < 2 * hour ? msg("{} min", minutes) : msg("{} h", minutes / hour);
-}
-
-// One row for each step, with a mark at the next one.
-void print_path(const Places& places, const Path& path, const Progress& progress,
-                const std::string& next) {
-  if (path.steps.empty()) {
-    return;
-  }
-  const Translation words = translation_of(places);
-  const auto done = std::ranges::count_if(
-      path.steps, [&](const PathStep& step) { return progress.passed(step.id); });
-  fmt::print("\n{}\n", words(msg("The path: {} of {} done. ./lab console shows it, too.",
-                                 done, path.steps.size())));
-  constexpr size_t title_column = 17;
-  for (const PathStep& step : path.steps) {
-    const Message kind = step.lab != nullptr  ? msg("lab {}", step.id)
-                         : step.kind == StepKind::Drill ? msg("drill")
-                                                        : msg("experiment");
-    const std::string title = fmt::format("{} ({})", translation_of(places, step.lab)(step.title),
-                                          words(time_of(step.minutes)));
-    fmt::print("{} {}{}\n", progress.passed(step.id) ? "✓" : step.id == next ? "→" : " ",
-               padded(words(kind), title_column - 2), folded(title, columns_of_output(), title_column));
-  }
-}
-
 // A lab's row in what a teacher gets.
 struct Row {
   std::string id;
@@ -197,27 +169,30 @@ int list_labs(const Places& places, bool json) {
   if (!chapters) {
     return refuse(chapters.error().message);
   }
-  const auto path = load_path(places.labs(), *chapters);
-  if (!path) {
-    return refuse(path.error().message);
+  const auto paths = load_paths(places.labs(), *chapters);
+  if (!paths) {
+    return refuse(paths.error().message);
   }
   const Progress progress = progress_of(places);
   const Translation words = translation_of(places);
+  const CoursePosition position = position_in_course(*paths, *chapters, progress);
+  if (!paths->all.empty()) {
+    print_paths(places, *paths, position);
+    fmt::print("\n{}\n", words(msg("Go deeper: these are all labs, by chapter.")));
+  }
   constexpr size_t title_column = 31;
   for (const Chapter& chapter : *chapters) {
     fmt::print("{}\n", words(chapter.title));
     for (const auto& [lab, minutes] : chapter.labs) {
       const std::string title = translation_of(places, &lab)(lab.title);
-      const std::string time = minutes > 0 ? fmt::format(" ({})", words(time_of(minutes))) : "";
+      const std::string time = minutes > 0 ? fmt::format(" ({})", words(estimated_time(minutes))) : "";
       fmt::print("{}  {}{:<18}{}\n", lab.id, padded(words(state_of(places, progress, lab)), 9),
                  lab.name, folded(title + time, columns_of_output(), title_column));
     }
   }
-  const std::vector<PathStep> ahead = steps_ahead(*path, *chapters, progress);
-  print_path(places, *path, progress, ahead.empty() ? "" : ahead.front().id);
-  const LabFiles* next = first_lab_in(ahead);
-  fmt::print("\n{}\n", words(next != nullptr ? msg("Next: {}", adapted("./lab start {}", next->id))
-                                             : msg("All passed.")));
+  // The beginning of the list has scrolled out of most terminals by now.
+  fmt::print("\n");
+  print_ways_onward(places, *paths, position);
   return 0;
 }
 
@@ -326,14 +301,20 @@ int export_progress(const Places& places, const std::string& format) {
  {"chapter", row.chapter},
  {"minutes", row.minutes}});
   }
-  const auto path = load_path(places.labs(), *chapters);
-  if (!path) {
-    return refuse(path.error().message, true);
+  const auto paths = load_paths(places.labs(), *chapters);
+  if (!paths) {
+    return refuse(paths.error().message, true);
   }
-  const Progress progress = progress_of(places);
-  const LabFiles* next = first_lab_in(steps_ahead(*path, *chapters, progress));
-  fmt::print("{}\n", nlohmann::json{{"version", 1}, {"labs", labs}, {"path", json_of(*path, *chapters, progress)["steps"]}, {"next", next != nullptr ? next->id : ""}}.dump(
-                         2, ' ', false, nlohmann::json::error_handler_t::replace));
+  const CoursePosition position = position_in_course(*paths, *chapters, progress_of(places));
+  const PathStep* next = position.next_lab();
+  const nlohmann::json course = json_of(position, *paths);
+  const nlohmann::json listed = {{"version", 1},
+                                 {"labs", labs},
+                                 {"path_id", position.path.id},
+                                 {"path", course.at("steps")},
+                                 {"paths", course.at("paths")},
+                                 {"next", next != nullptr ? next->id : ""}};
+  fmt::print("{}\n", listed.dump(2, ' ', false, nlohmann::json::error_handler_t::replace));
   return 0;
 }
 

@@ -14,10 +14,10 @@
 #include "labs/cli/commands.h"
 #include "labs/cli/grade_events.h"
 #include "labs/cli/grade_progress.h"
+#include "labs/cli/path_commands.h"
 #include "labs/cli/run_status.h"
 #include "labs/cli/submission.h"
 #include "labs/cli/try_command.h"
-#include "labs/grader/course/path.h"
 #include "labs/grader/course/first_answers.h"
 #include "labs/grader/course/mistake.h"
 #include "labs/grader/course/startable.h"
@@ -305,19 +305,12 @@ int report_no_sandbox(const Places& places, const Graded& graded, const GradeOpt
   return exit_status(verdict.outcome);
 }
 
-// The next lab, and before it the path's next step if that is in the browser.
 Result<Message> ways_after(const Places& places, const std::string& lab) {
   const auto chapters = TRY(load_chapters(places.labs()));
-  const Path path = TRY(load_path(places.labs(), chapters));
-  const std::vector<PathStep> ahead = steps_ahead(path, chapters, progress_of(places), lab);
-  const LabFiles* next = first_lab_in(ahead);
-  const std::string onward = next != nullptr ? adapted("./lab start {}: {}", next->id,
-                                                       translation_of(places, next)(next->title))
-                                             : adapted("./lab list");
-  if (ahead.empty() || ahead.front().lab != nullptr) {
-    return verbatim(onward);
-  }
-  return msg("in the browser (./lab console): {}   ·   {}", translation_of(places)(ahead.front().title), onward);
+  const Paths paths = TRY(load_paths(places.labs(), chapters));
+  const std::vector<Message> ways =
+      ways_onward(places, paths, position_in_course(paths, chapters, progress_of(places), lab));
+  return ways.empty() ? verbatim(adapted("./lab list")) : joined(ways, "   ·   ");
 }
 
 VerdictLine next_after(const Places& places, const Graded& graded) {

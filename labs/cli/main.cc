@@ -17,6 +17,7 @@
 #include "labs/cli/drill_command.h"
 #include "labs/cli/layouts.h"
 #include "labs/cli/page_commands.h"
+#include "labs/cli/path_commands.h"
 #include "labs/cli/python_client.h"
 #include "labs/cli/quiz.h"
 #include "labs/cli/run_command.h"
@@ -124,6 +125,8 @@ class CommandLine {
 
   void add_course_commands() {
     add("list", [this] { return list_labs(places_, json_); })->add_flag("--json", json_, "print JSON");
+    add("path", [this] { return choose_path(places_, what_); })
+        ->add_option("name", what_, "the path to take (default: show your path)");
     take_language(add_for_lab("start", [this] { return start_lab(places_, what_, language_); }));
     CLI::App* reset =
         add_for_lab("reset", [this] { return reset_lab(places_, what_, language_, yes_); });

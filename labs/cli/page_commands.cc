@@ -20,7 +20,7 @@
 #include "labs/cli/quiz.h"
 #include "labs/cli/work_texts.h"
 #include "labs/grader/course/client_text.h"
-#include "labs/grader/course/path.h"
+#include "labs/grader/course/position.h"
 #include "labs/grader/course/solution_client.h"
 #include "labs/grader/course/starters.h"
 #include "labs/grader/model/json_text.h"
@@ -73,8 +73,9 @@ class CoursePage {
         asked_(std::move(asked)),
         catalog_(or_page_refusal(load_catalog(places_.labs()), 500)),
         chapters_(or_page_refusal(load_chapters(places_.labs()), 500)),
-        path_(or_page_refusal(load_path(places_.labs(), chapters_), 500)),
-        progress_(progress_of(places_)) {
+        paths_(or_page_refusal(load_paths(places_.labs(), chapters_), 500)),
+        progress_(progress_of(places_)),
+        position_(position_in_course(paths_, chapters_, progress_)) {
     places_.language = language_of(word("lang"));
   }
 
@@ -90,6 +91,9 @@ class CoursePage {
       }
       if (!word("done").empty()) {
         store_experiment(progress, word("done"));
+      }
+      if (!word("path").empty()) {
+        store_path(progress, word("path"));
       }
       return path(progress);
     }
@@ -138,7 +142,7 @@ class CoursePage {
         if (files.id == lab.id) {
           summary.update({{"chapter", words(chapter.title)},
                           {"minutes", minutes},
-                          {"short", path_.has(lab.id)}});
+                          {"short", position_.path.has(lab.id)}});
         }
       }
     }
@@ -192,20 +196,34 @@ class CoursePage {
   }
 
   void store_experiment(Progress& progress, const std::string& id) const {
-    if (std::ranges::count(path_.experiments, id) == 0) {
+    if (std::ranges::count(paths_.experiments, id) == 0) {
       throw PageRefusal{.status = 404,
                         .error = fmt::format("there is no experiment '{}'", id),
-                        .next = fmt::format("use one of {}", fmt::join(path_.experiments, ", "))};
+                        .next = fmt::format("use one of {}", fmt::join(paths_.experiments, ", "))};
     }
     if (!progress.passed(id) && !progress.note_passed(id, "")) {
       throw PageRefusal{.status = 500, .error = "cannot write to " + places_.state.string()};
     }
   }
 
-  // Returns the languages in which every lab of the learning path has a starter.
+  void store_path(Progress& progress, const std::string& id) const {
+    if (paths_.named(id) == nullptr) {
+      throw PageRefusal{.status = 404,
+                        .error = fmt::format("there is no path '{}'", id),
+                        .next = fmt::format("use one of {}", fmt::join(paths_.ids(), ", "))};
+    }
+    if (!progress.note_path(id)) {
+      throw PageRefusal{.status = 500, .error = "cannot write to " + places_.state.string()};
+    }
+  }
+
+  // Returns the languages in which every lab of the first path has a starter.
   std::vector<std::string> starters_on_path() const {
+    if (paths_.all.empty()) {
+      return {};
+    }
     std::optional<std::vector<std::string>> common;
-    for (const PathStep& step : path_.steps) {
+    for (const PathStep& step : paths_.all.front().steps) {
       if (step.lab != nullptr) {
         std::vector<std::string> own = starters_of(*step.lab);
         std::erase_if(own,
@@ -216,28 +234,31 @@ class CoursePage {
     return common.value_or(std::vector<std::string>());
   }
 
-  // Returns the path, the steps ahead, and in `next` the first lab among them.
-  nlohmann::json position(const Progress& progress) const {
-    nlohmann::json answer = json_of(path_, chapters_, progress);
-    for (const char* list : {"steps", "ahead"}) {
-      for (nlohmann::json& step : answer[list]) {
-        if (step["kind"] == "lab") {
-          const LabFiles* files = find_by_name(catalog_, step["id"].get<std::string>());
-          step["title"] = translation_of(places_, files)(files->title);
-        }
+  nlohmann::json with_translated_labs(nlohmann::json listed) const {
+    for (nlohmann::json& step : listed) {
+      if (step["kind"] == "lab") {
+        const LabFiles* files = find_by_name(catalog_, step["id"].get<std::string>());
+        step["title"] = translation_of(places_, files)(files->title);
       }
     }
-    answer["next"] = next_lab(progress);
-    return answer;
+    return listed;
   }
 
-  nlohmann::json next_lab(const Progress& progress) const {
-    const LabFiles* next = first_lab_in(steps_ahead(path_, chapters_, progress));
-    return next != nullptr ? summary(*next) : nlohmann::json();
+  nlohmann::json next_lab(const CoursePosition& position) const {
+    const PathStep* next = position.next_lab();
+    return next != nullptr ? summary(*next->lab) : nlohmann::json();
   }
 
   nlohmann::json path(const Progress& progress) const {
-    nlohmann::json answer = position(progress);
+    const CoursePosition position = position_in_course(paths_, chapters_, progress);
+    nlohmann::json answer = json_of(position, paths_);
+    for (const char* list : {"steps", "ahead"}) {
+      answer[list] = with_translated_labs(answer[list]);
+    }
+    for (nlohmann::json& one : answer["paths"]) {
+      one["steps"] = with_translated_labs(one["steps"]);
+    }
+    answer["next"] = next_lab(position);
     const std::string language = course_language(preferred_starters(places_, progress));
     answer["starter"] = language.empty() ? suggested_starter : language;
     answer["starters"] = nlohmann::json::array();
@@ -256,7 +277,7 @@ class CoursePage {
       }
       chapters.push_back({{"title", translation_of(places_)(chapter.title)}, {"labs", labs}});
     }
-    return {{"chapters", chapters}, {"next", next_lab(progress_)}};
+    return {{"chapters", chapters}, {"next", next_lab(position_)}};
   }
 
   nlohmann::json rendered(const PageText& text, Client client) const {
@@ -400,8 +421,8 @@ class CoursePage {
          {"hint_rule", offered.rule},
          {"hint_step", offered.step},
          {"reading", reading},
-         {"ahead", position(progress_).at("ahead")},
-         {"next", next_lab(progress_)}});
+         {"ahead", with_translated_labs(json_of(position_, paths_).at("ahead"))},
+         {"next", next_lab(position_)}});
     return answer;
   }
 
@@ -423,8 +444,9 @@ class CoursePage {
   nlohmann::json asked_;
   std::vector<LabFiles> catalog_;
   std::vector<Chapter> chapters_;
-  Path path_;
+  Paths paths_;
   Progress progress_;
+  CoursePosition position_;
 };
 
 Result<nlohmann::json> page_question_in(const Arguments& arguments) {

@@ -11,7 +11,7 @@
 
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
-#include "labs/grader/course/path.h"
+#include "labs/grader/course/position.h"
 #include "labs/local/os/folder_watch.h"
 #include "labs/local/os/keyboard.h"
 #include "labs/local/os/source_files.h"
@@ -121,8 +121,10 @@ class Watcher {
 
   Result<> go_to_next_lab() {
     const auto chapters = TRY(load_chapters(places_.labs()));
-    const Path path = TRY(load_path(places_.labs(), chapters));
-    const LabFiles* next = first_lab_in(steps_ahead(path, chapters, progress_of(places_), lab_.id));
+    const Paths paths = TRY(load_paths(places_.labs(), chapters));
+    const CoursePosition position =
+        position_in_course(paths, chapters, progress_of(places_), lab_.id);
+    const PathStep* next = position.next_lab();
     if (next == nullptr) {
       fmt::print("{}\n", words_(msg("All other labs are passed.")));
       return {};

@@ -23,6 +23,7 @@
 #include "labs/testing/fault_search.h"
 #include "labs/testing/handover_plan.h"
 #include "labs/testing/late_writes.h"
+#include "labs/testing/sample_search.h"
 #include "labs/testing/search_notes.h"
 
 namespace kraftlab {
@@ -319,6 +320,7 @@ Result<int> try_every_fault(const Places& places, const RunOptions& options) {
     }
     return std::unexpected(report.error());
   }
+  note_sample_search(places, options.command, *report);
   fmt::print("{}", options.is_json ? search_json(*report) : search_text(*report));
   if (std::ranges::any_of(report->runs, &FaultResult::is_broken)) {
     return 1;

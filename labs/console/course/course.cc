@@ -10,7 +10,7 @@
 #include "labs/console/course/work_files.h"
 #include "labs/console/server/labs_program.h"
 #include "labs/console/server/page_files.h"
-#include "labs/grader/course/path.h"
+#include "labs/grader/course/position.h"
 #include "labs/grader/model/json_text.h"
 
 namespace kraftlab::console {
@@ -30,7 +30,8 @@ json path_in_page_files() {
   const auto files = embedded_files();
   const auto file =
       std::ranges::find(files, std::string_view("../../chapters.toml"), &EmbeddedFile::name);
-  return json_of(path_of_experiments({file->begin, file->end}), {}, Progress({}));
+  const Paths paths = paths_without_labs({file->begin, file->end});
+  return json_of(position_in_course(paths, {}, Progress({})), paths);
 }
 
 }  // namespace
@@ -72,13 +73,19 @@ json Course::path(const Request& request) {
   const json body = object_in(request);
   const std::string done = word_field(body, "done");
   const std::string starter = word_field(body, "starter");
-  if (done.empty() && starter.empty()) {
-    throw Refusal(400, "'done' has to be the id of an experiment, or 'starter' that of a language",
+  const std::string chosen = word_field(body, "path");
+  if (done.empty() && starter.empty() && chosen.empty()) {
+    throw Refusal(400,
+                  "'done' has to be the id of an experiment, 'starter' that of a language, or "
+                  "'path' that of a path",
                   "GET /api/path lists them");
   }
   const std::scoped_lock one_order(orders_mutex_);
-  return ask(
-      {{"what", "path"}, {"lang", word_field(body, "lang")}, {"done", done}, {"starter", starter}});
+  return ask({{"what", "path"},
+              {"lang", word_field(body, "lang")},
+              {"done", done},
+              {"starter", starter},
+              {"path", chosen}});
 }
 
 bool Course::is_asked_for(const Request& request) {

@@ -1,4 +1,4 @@
-// Chapters: the order of all labs (labs/chapters.toml). path.h has the way for a new learner.
+// Chapters: the order of all labs (labs/chapters.toml). path.h has the ways through them.
 #pragma once
 
 #include <filesystem>

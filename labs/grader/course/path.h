@@ -1,65 +1,63 @@
-// Path: the experiments, labs and the drill that lead a new learner through the course
-// (labs/chapters.toml). Progress stores each step under its id.
+// Paths: the sequences of experiments, labs and drills that lead a learner through the course
+// (labs/chapters.toml). position.h says where a learner is on them.
 #pragma once
 
 #include <cstdint>
 #include <filesystem>
-#include <nlohmann/json_fwd.hpp>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "labs/grader/course/chapters.h"
-#include "labs/grader/course/progress.h"
 
 namespace kraftlab {
 
-enum class StepKind : uint8_t { Experiment, Lab, Drill };
+enum class StepKind : uint8_t { Experiment, Lab, Drill, Search };
 
 struct PathStep {
   StepKind kind = StepKind::Experiment;
-  std::string id;
+  std::string id;  // Progress stores a pass under this id.
   std::string title;
-  std::string part;     // the title of the path's part that has this step
-  std::string address;  // the step's page in the console
+  std::string part;     // The title of the path's part that has this step.
+  std::string address;  // The step's page in the console.
+  std::string command;  // What begins the step in a terminal. An experiment has no command.
   int minutes = 0;
-  const LabFiles* lab = nullptr;  // points into the chapters; null for an experiment or a drill
+  // For a drill of the learner's choice: how many passed drills complete the step. A drill that is
+  // itself a step of a path does not count.
+  int drills = 0;
+  const LabFiles* lab = nullptr;  // Points into the chapters, or is null if the step is no lab.
 };
 
 struct Path {
+  std::string id;
+  std::string title;
+  std::string goal;
   std::vector<PathStep> steps;
-  // The ids of all experiments, including those that are not on the path.
-  std::vector<std::string> experiments;
 
-  bool has(const std::string& id) const;
+  bool has(const std::string& step) const;
 };
 
-// Loads the path without the labs that `chapters` lacks. If all of the path's labs are missing, the
-// path has no steps.
-Result<Path> load_path(const std::filesystem::path& labs_folder,
-                       const std::vector<Chapter>& chapters);
+struct Paths {
+  std::vector<Path> all;
+  // The ids of all experiments, including those that are on no path.
+  std::vector<std::string> experiments;
 
-// The path with only its experiments, from the text of the project's own chapters.toml.
-Path path_of_experiments(std::string_view chapters_toml);
+  std::vector<std::string> ids() const;
+  // These return null if there is no such path.
+  const Path* named(const std::string& id) const;
+  const Path* with_step(const std::string& step) const;
+};
 
-// Decides what comes next, for the terminal, the verdict and the page. Returns all open steps and
-// labs, in the order in which the learner should take them.
-//
-// The path comes first. It continues after the last of its labs that the learner passed, and then
-// returns to the steps that were skipped. The other labs follow in the order of the chapters. If
-// the latest pass was a lab beside the path, the chapters come first, and continue after that lab.
-//
-// `leaving` is a lab that the learner moves on from. Without a pass, it counts as passed just now.
-std::vector<PathStep> steps_ahead(const Path& path, const std::vector<Chapter>& chapters,
-                                  const Progress& progress, const std::string& leaving = "");
+// Loads the paths without the steps that this copy of the course lacks. A path that has no lab left
+// is omitted.
+Result<Paths> load_paths(const std::filesystem::path& labs_folder,
+                         const std::vector<Chapter>& chapters);
 
-// Returns null if none of the steps is a lab.
-const LabFiles* first_lab_in(std::span<const PathStep> steps);
+// Returns only the first path, with only its experiments. The argument is the text of the project's
+// own chapters.toml.
+Paths paths_without_labs(std::string_view chapters_toml);
 
-// Returns {"steps": [...], "ahead": [...], "experiments": {id: whether it is done}}, with English
-// titles.
-nlohmann::json json_of(const Path& path, const std::vector<Chapter>& chapters,
-                       const Progress& progress);
+// Returns a step for each lab, in the order of the chapters.
+std::vector<PathStep> labs_as_steps(const std::vector<Chapter>& chapters);
 
 }  // namespace kraftlab

@@ -17,6 +17,13 @@
 #include "labs/local/os/words.h"
 
 namespace kraftlab {
+namespace {
+
+bool is_row_of_pass(const std::vector<std::string>& row) {
+  return row.size() >= 3 && row[0] == "passed" && !row[2].empty();
+}
+
+}  // namespace
 
 Progress::Progress(std::filesystem::path file) : file_(std::move(file)) {
   std::ifstream in(file_);
@@ -39,7 +46,7 @@ Passed Progress::first_pass(const std::string& lab) const {
 std::vector<std::string> Progress::passes() const {
   std::vector<std::string> ids;
   for (const auto& row : rows_) {
-    if (row.size() >= 3 && row[0] == "passed" && !row[2].empty()) {
+    if (is_row_of_pass(row)) {
       ids.push_back(row[1]);
     }
   }
@@ -138,6 +145,22 @@ std::vector<std::string> Progress::languages() const {
 
 bool Progress::note_language(const std::string& id) {
   return id == latest("choice", "language") || append("choice\tlanguage\t" + id);
+}
+
+PathChoice Progress::path_choice() const {
+  PathChoice choice;
+  size_t count = 0;
+  for (const auto& row : rows_) {
+    count += is_row_of_pass(row) ? 1 : 0;
+    if (row.size() >= 3 && row[0] == "choice" && row[1] == "path") {
+      choice = {.id = row[2], .passes_before = count};
+    }
+  }
+  return choice;
+}
+
+bool Progress::note_path(const std::string& id) {
+  return append("choice\tpath\t" + id);
 }
 
 std::string Progress::starter(const std::string& lab) const {

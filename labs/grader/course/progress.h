@@ -3,8 +3,9 @@
 //
 //   # kraftlab progress 1
 //   passed<TAB>01<TAB>2026-11-21T20:15:00Z<TAB>run id
-//   passed<TAB>id of an experiment or a drill<TAB>2026-11-21T20:15:00Z<TAB>
+//   passed<TAB>id of another step of a path<TAB>2026-11-21T20:15:00Z<TAB>
 //   choice<TAB>language<TAB>python
+//   choice<TAB>path<TAB>service
 //   starter<TAB>01<TAB>python
 //   reset<TAB>01<TAB>milliseconds since 1970
 //   hint<TAB>01<TAB>2
@@ -38,6 +39,12 @@ struct Passed {
   std::string run;
 };
 
+// The path that the learner chose last. The id is empty if they have chosen none.
+struct PathChoice {
+  std::string id;
+  size_t passes_before = 0;  // How many of Progress::passes() are older than the choice.
+};
+
 // Of the names and contents of its files, without hidden files and caches.
 std::string checksum_of_solution(const std::filesystem::path& folder);
 
@@ -61,12 +68,14 @@ class Progress {
   std::vector<std::string> step_states(const std::string& lab) const;
   std::map<std::string, std::string> completed_steps(const std::string& lab) const;  // by run
   std::vector<std::string> languages() const;  // The chosen starters, with the latest first.
+  PathChoice path_choice() const;
   std::string starter(const std::string& lab) const;  // The one that the lab was begun with.
   int64_t reset_ms(const std::string& lab) const;     // The time of the last reset, or 0.
 
   // These write the file at once; false when it cannot be written.
   bool note_passed(const std::string& lab, const std::string& run_id);
   bool note_language(const std::string& id);
+  bool note_path(const std::string& id);
   bool note_starter(const std::string& lab, const std::string& id);
   bool note_reset(const std::string& lab);
   bool note_hint(const std::string& lab, int number);
