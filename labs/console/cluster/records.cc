@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <charconv>
 #include <deque>
+#include <set>
 
 #include "labs/console/cluster/partition_reader.h"
 #include "labs/console/cluster/preview.h"
+#include "labs/console/cluster/record_filter.h"
 #include "labs/console/cluster/topics.h"
 #include "protocol/control_records.h"
 
@@ -26,6 +28,7 @@ struct RecordQuery {
   RecordFilter filter;
   Schemas& schemas;
   int64_t scanned = 0;
+  int64_t undecoded = 0;  // The searched records whose schema could not be applied.
 
   bool takes(const FoundRecord& found) {
     ++scanned;
@@ -33,9 +36,13 @@ struct RecordQuery {
   }
 
   // A key or value with a schema is searched as its JSON.
-  bool finds(kafka::RecordView record) const {
+  bool finds(kafka::RecordView record) {
+    if (filter.is_about_bytes() && filter.passes(record)) {
+      return true;
+    }
     const auto key = schemas.decode(record.key);
     const auto value = schemas.decode(record.value);
+    undecoded += (key && !key->text) || (value && !value->text) ? 1 : 0;
     record.key = key && key->text ? kafka::bytes_of(*key->text) : record.key;
     record.value = value && value->text ? kafka::bytes_of(*value->text) : record.value;
     return filter.passes(record);
@@ -173,6 +180,7 @@ class PageMerge {
     }
     json answer = {{"records", std::move(records)}, {"ranges", json::array()}, {"more", false}};
     answer["scanned"] = query.scanned;
+    answer["undecoded"] = query.undecoded;
     for (size_t i = 0; i < stretches_.size(); ++i) {
       const Stretch& stretch = ended(i);
       answer["ranges"].push_back(
@@ -230,18 +238,10 @@ class PageMerge {
   bool backwards_;
 };
 
-PartitionBounds bounds_in(const Offsets& starts, const Offsets& stable, const Offsets& ends,
-                          const std::pair<std::string, int32_t>& partition) {
-  const auto value = [&](const Offsets& offsets) {
-    const auto found = offsets.find(partition);
-    return found == offsets.end() ? int64_t{0} : found->second;
-  };
-  return {.start = value(starts), .stable = value(stable), .end = value(ends)};
-}
-
-// The readers of the partitions that the request names; all without one.
+// The readers of the `wanted` partition, or with -1 of all that have a leader which reports its
+// offsets. With a time, a leader must also report the offset at that time, which goes into `begins`.
 std::vector<PartitionReader> readers_of(KafkaCalls& client, kafka::MetadataResponse& metadata,
-                                        int64_t wanted) {
+                                        int64_t wanted, int64_t at_ms, Offsets& begins) {
   auto& topic = metadata.topics.at(0);
   const std::string name = topic.name.value_or("");
   check(topic.error_code, "topic " + name);
@@ -253,12 +253,36 @@ std::vector<PartitionReader> readers_of(KafkaCalls& client, kafka::MetadataRespo
   const Offsets starts = offsets_of(client, metadata, at_log_start);
   const Offsets stable = offsets_of(client, metadata, at_last_stable);
   const Offsets ends = offsets_of(client, metadata, at_log_end);
+  if (at_ms >= 0) {
+    begins = offsets_of(client, metadata, OffsetQuery{.timestamp = at_ms});
+  }
   std::vector<PartitionReader> readers;
   for (const auto& [partition, end] : ends) {
-    readers.emplace_back(client, leader_of(metadata, name, partition.second), name,
-                         partition.second, bounds_in(starts, stable, ends, partition));
+    if (starts.contains(partition) && stable.contains(partition) &&
+        (at_ms < 0 || begins.contains(partition))) {
+      const PartitionBounds bounds{
+          .start = starts.at(partition), .stable = stable.at(partition), .end = end};
+      readers.emplace_back(client, leader_of(metadata, name, partition.second), name,
+                           partition.second, bounds);
+    }
+  }
+  if (wanted >= 0 && readers.empty()) {
+    throw without_leader(fmt::format("no leader of {}-{} reports its offsets now", name, wanted),
+                         "try again in a moment");
   }
   return readers;
+}
+
+std::set<int32_t> partitions_without_reader(const kafka::MetadataResponse& metadata,
+                                            const std::vector<PartitionReader>& readers) {
+  std::set<int32_t> partitions;
+  for (const auto& partition : metadata.topics.at(0).partitions) {
+    partitions.insert(partition.partition_index);
+  }
+  for (const PartitionReader& reader : readers) {
+    partitions.erase(reader.partition());
+  }
+  return partitions;
 }
 
 RecordQuery query_in(const Request& request, Schemas& schemas) {
@@ -281,12 +305,8 @@ json read_records(KafkaCalls& client, Schemas schemas, const std::string& topic,
   const bool backwards =
       request.query.contains("to") || (at_ms < 0 && !request.query.contains("from"));
   auto metadata = client.metadata(std::vector<std::string>(1, topic));
-  auto readers = readers_of(client, metadata, partition);
   Offsets begins;
-  if (at_ms >= 0) {
-    const OffsetQuery at_time{.timestamp = at_ms};
-    begins = offsets_of(client, metadata, at_time);
-  }
+  auto readers = readers_of(client, metadata, partition, at_ms, begins);
   std::vector<Stretch> stretches;
   int64_t scanned = 0;
   for (PartitionReader& reader : readers) {
@@ -307,7 +327,9 @@ json read_records(KafkaCalls& client, Schemas schemas, const std::string& topic,
     scanned += query.scanned;
   }
   query.scanned = scanned;
-  return PageMerge(std::move(stretches), backwards).merge(query);
+  json page = PageMerge(std::move(stretches), backwards).merge(query);
+  page["unavailable"] = partitions_without_reader(metadata, readers);
+  return page;
 }
 
 void add_tails(KafkaCalls& client, Schemas schemas, json& topic, int64_t wanted) {
@@ -316,8 +338,9 @@ void add_tails(KafkaCalls& client, Schemas schemas, json& topic, int64_t wanted)
   size_t tails = 0;
   for (json& partition : topic["partitions"]) {
     const auto index = static_cast<int32_t>(number_of(partition, "index"));
-    if ((wanted >= 0 && index != wanted) || ++tails > tail_partitions ||
-        number_of(partition, "leader") < 0) {
+    const bool is_known = partition["start"].is_number() && partition["stable"].is_number() &&
+                          partition["end"].is_number();
+    if ((wanted >= 0 && index != wanted) || ++tails > tail_partitions || !is_known) {
       continue;
     }
     const PartitionBounds bounds{.start = number_of(partition, "start"),

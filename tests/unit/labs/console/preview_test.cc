@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "labs/console/cluster/record_filter.h"
+
 namespace kraftlab::console {
 namespace {
 
@@ -64,6 +66,40 @@ TEST(ConsoleFilter, APathNamesAValueInADocument) {
   EXPECT_FALSE(passes(query({{"path", "customer.name"}}), "no JSON"));
   EXPECT_FALSE(passes(query({{"path", "customer.name"}}), std::nullopt));
   EXPECT_THROW(passes(query({{"path", "$"}}), order), Refusal);
+}
+
+TEST(ConsoleFilter, TextIsFoundAsTheJsonViewShowsIt) {
+  const std::string order =
+      R"({"name":"\u0418\u0432\u0430\u043d \ud83d\ude00","url":"a\/b","ids":[1,2],"none":{}})";
+  for (const char* seen : {"Иван 😀", R"("name": "Иван)", "a/b", "[ 1, 2 ]", R"("none": {} })"}) {
+    EXPECT_TRUE(passes(query({{"contains", seen}}), order)) << seen;
+  }
+  EXPECT_FALSE(passes(query({{"contains", "Пётр"}}), order));
+  EXPECT_FALSE(passes(query({{"contains", "x"}}), R"({"cut off\)"));
+}
+
+TEST(ConsoleFilter, BytesAreFoundAsTheChosenViewShowsThem) {
+  const std::string minus_seven = "\xff\xff\xff\xf9";
+  EXPECT_TRUE(passes(query({{"contains", "ff f9"}, {"view", "text"}}), minus_seven));
+  EXPECT_TRUE(passes(query({{"contains", "-7"}, {"view", "integer"}}), minus_seven));
+  EXPECT_TRUE(passes(query({{"contains", "61 62"}, {"view", "hex"}}), "ab"));
+  EXPECT_FALSE(passes(query({{"contains", "61 62"}, {"view", "text"}}), "ab"));
+  EXPECT_FALSE(passes(query({{"contains", "-7"}, {"view", "text"}}), minus_seven));
+}
+
+TEST(ConsoleFilter, AValueCanBeWrittenAsJson) {
+  const std::string order = R"({"name":"Ada","id":7,"zip":"7","a.b":[1,2]})";
+  EXPECT_TRUE(passes(query({{"path", "$.name"}, {"equals", R"("Ada")"}}), order));
+  EXPECT_TRUE(passes(query({{"path", "$.id"}, {"equals", "7.0"}}), order));
+  EXPECT_TRUE(passes(query({{"path", "$.zip"}, {"equals", "7"}}), order));
+  EXPECT_TRUE(passes(query({{"path", "$['a.b']"}, {"equals", "[ 1, 2 ]"}}), order));
+  EXPECT_FALSE(passes(query({{"path", "$.id"}, {"equals", R"("7")"}}), order));
+}
+
+TEST(ConsoleFilter, APathThatCannotBeEvaluatedIsRefused) {
+  for (const char* path : {"$.items[*].id", "$..id", "$.id > 5", "$.id !", "$.items[0", "$['a"}) {
+    EXPECT_THROW(pointer_of(path), Refusal) << path;
+  }
 }
 
 TEST(ConsoleFilter, ADocumentThatIsNestedTooDeeplyIsOnlyText) {
