@@ -20,14 +20,31 @@ std::optional<kafka::BytesView> view_of_bytes(const std::optional<std::string>& 
   return bytes ? std::optional(kafka::bytes_of(*bytes)) : std::nullopt;
 }
 
+// Headers are an object, or a list of {"key", "value"}, which keeps their order and can repeat a key.
+std::vector<std::pair<std::string, std::optional<std::string>>> headers_in(const json& wanted) {
+  std::vector<std::pair<std::string, std::optional<std::string>>> headers;
+  const json listed = wanted.value("headers", json());
+  if (!listed.is_array()) {
+    const json named_values = object_field(wanted, "headers");
+    for (const auto& [name, content] : named_values.items()) {
+      headers.emplace_back(name, bytes_in(content, "header " + name));
+    }
+    return headers;
+  }
+  for (const json& header : listed) {
+    if (!header.contains("key") || !header["key"].is_string()) {
+      throw Refusal(400, R"(a header in a list is {"key": "NAME", "value": "TEXT"})");
+    }
+    const auto name = header["key"].get<std::string>();
+    headers.emplace_back(name, bytes_in(header.value("value", json()), "header " + name));
+  }
+  return headers;
+}
+
 kafka::Bytes batch_in(const json& wanted) {
   const auto key = bytes_in(wanted.value("key", json()), "key");
   const auto value = bytes_in(wanted.value("value", json()), "value");
-  const json headers = object_field(wanted, "headers");
-  std::vector<std::pair<std::string, std::optional<std::string>>> texts;
-  for (const auto& [name, content] : headers.items()) {
-    texts.emplace_back(name, bytes_in(content, "header " + name));
-  }
+  const auto texts = headers_in(wanted);
   std::vector<kafka::RecordHeader> views;
   for (const auto& [name, content] : texts) {
     views.push_back({name, view_of_bytes(content)});
