@@ -6,6 +6,7 @@
 #include <array>
 #include <map>
 
+#include "labs/console/cluster/controller_calls.h"
 #include "labs/console/cluster/topics.h"
 #include "labs/grader/model/json_text.h"
 #include "protocol/api/32_describe_configs.h"
@@ -96,38 +97,6 @@ std::optional<Synonym> default_of(KafkaCalls& client, const kafka::MetadataRespo
     }
   }
   return std::nullopt;
-}
-
-// As check(), with a next step for a change that the broker finds invalid.
-void check_change(int16_t error_code, const std::string& what,
-                  const std::optional<std::string>& message, const char* if_invalid) {
-  try {
-    check(error_code, what, message);
-  } catch (const Refusal& refusal) {
-    const char* next = refusal.status() == 400 ? if_invalid
-                       : refusal.status() == 404
-                           ? "see the Topics page for the topics that exist"
-                           : "a change needs the active controller: see the Cluster page";
-    throw Refusal(refusal.status(), refusal.what(),
-                  Advice{.text = refusal.next().empty() ? next : refusal.next()}, refusal.code());
-  }
-}
-
-// Sends a request that needs the active controller. A broker holds it while the quorum has no
-// leader, so the change may still happen after a timeout.
-template <class Response, class Change>
-Response ask_controller(KafkaCalls& client, const Change& request) {
-  const HostPort broker = client.any();
-  try {
-    return client.ask<Response>(broker, request).message;
-  } catch (const Refusal& refusal) {
-    if (refusal.status() != 504) {
-      throw;
-    }
-    throw Refusal(504, refusal.what(),
-                  "the change may still happen; it needs the active controller: see the Cluster "
-                  "page");
-  }
 }
 
 }  // namespace

@@ -6,6 +6,8 @@
 #include <set>
 #include <tuple>
 
+#include "broker/base/types.h"
+#include "labs/console/cluster/controller_calls.h"
 #include "labs/console/cluster/groups.h"
 #include "labs/console/cluster/topic_config.h"
 #include "labs/grader/model/json_text.h"
@@ -48,10 +50,18 @@ PartitionSizes sizes_of(KafkaCalls& client, const kafka::MetadataResponse& metad
   return sizes;
 }
 
-template <class Values>
-int64_t value_of(const Values& values, const std::string& topic, int32_t partition) {
-  const auto found = values.find({topic, partition});
-  return found == values.end() ? 0 : found->second;
+// Returns the sum over the topic's partitions, or nothing if one of them is unknown.
+std::optional<int64_t> total_of(const Offsets& values,
+                                const kafka::MetadataResponse::MetadataResponseTopic& topic) {
+  int64_t total = 0;
+  for (const auto& partition : topic.partitions) {
+    const auto found = values.find({*topic.name, partition.partition_index});
+    if (found == values.end()) {
+      return std::nullopt;
+    }
+    total += found->second;
+  }
+  return total;
 }
 
 json named(const kafka::MetadataResponse::MetadataResponseTopic& topic) {
@@ -168,6 +178,21 @@ Offsets offsets_of(KafkaCalls& client, const kafka::MetadataResponse& metadata, 
   return offsets;
 }
 
+int64_t required_offset(const Offsets& offsets, const Offsets::key_type& partition) {
+  const auto found = offsets.find(partition);
+  if (found == offsets.end()) {
+    throw without_leader(fmt::format("no leader of {}-{} reports its offsets now", partition.first,
+                                     partition.second),
+                         "start a broker of its in-sync replicas, and try again");
+  }
+  return found->second;
+}
+
+json offset_or_null(const Offsets& offsets, const Offsets::key_type& partition) {
+  const auto found = offsets.find(partition);
+  return found == offsets.end() ? json() : json(found->second);
+}
+
 // One question to the broker.
 json name_topics(KafkaCalls& client) {
   const auto metadata = client.metadata();
@@ -180,23 +205,17 @@ json name_topics(KafkaCalls& client) {
 
 json list_topics(KafkaCalls& client) {
   const auto metadata = client.metadata();
-  const Offsets ends = offsets_of(client, metadata, at_log_end);
   const Offsets starts = offsets_of(client, metadata, at_log_start);
+  const Offsets ends = offsets_of(client, metadata, at_log_end);
   const PartitionSizes sizes = sizes_of(client, metadata);
   json topics = json::array();
   for (const auto& topic : metadata.topics) {
-    int64_t records = 0;
-    int64_t bytes = 0;
-    for (const auto& partition : topic.partitions) {
-      records += value_of(ends, *topic.name, partition.partition_index) -
-                 value_of(starts, *topic.name, partition.partition_index);
-      bytes += value_of(sizes, *topic.name, partition.partition_index);
-    }
+    const auto start = total_of(starts, topic);
+    const auto end = total_of(ends, topic);
+    const auto bytes = total_of(sizes, topic);
     json& listed = topics.emplace_back(named(topic));
-    const bool is_online =
-        std::ranges::all_of(topic.partitions, [](const auto& one) { return one.leader_id >= 0; });
-    listed["records"] = is_online ? json(records) : json();
-    listed["size_bytes"] = is_online ? json(bytes) : json();
+    listed["records"] = start && end ? json(*end - *start) : json();
+    listed["size_bytes"] = bytes ? json(*bytes) : json();
   }
   return {{"topics", std::move(topics)}};
 }
@@ -216,9 +235,9 @@ json describe_topic(KafkaCalls& client, const std::string& name) {
                          {"epoch", partition.leader_epoch},
                          {"replicas", partition.replica_nodes},
                          {"isr", partition.isr_nodes},
-                         {"start", value_of(starts, name, index)},
-                         {"end", value_of(ends, name, index)},
-                         {"stable", value_of(stable, name, index)}};
+                         {"start", offset_or_null(starts, {name, index})},
+                         {"end", offset_or_null(ends, {name, index})},
+                         {"stable", offset_or_null(stable, {name, index})}};
   }
   json answer = {{"name", name},
                  {"topic_id", topic.topic_id.to_string()},
@@ -244,21 +263,27 @@ json create_topic(KafkaCalls& client, json wanted) {
     topic.configs.push_back(
         {.name = name, .value = value.is_string() ? value.get<std::string>() : json_line(value)});
   }
-  const HostPort broker = client.any();
-  const auto reply = client.ask<kafka::CreateTopicsResponse>(broker, request);
-  const auto& created = reply.message.topics.at(0);
-  check(created.error_code, "topic " + topic.name, created.error_message);
+  const auto response = ask_controller<kafka::CreateTopicsResponse>(client, request);
+  const auto& created = response.topics.at(0);
+  check_change(created.error_code, "topic " + topic.name, created.error_message,
+               "nothing was created: correct the value, and try again");
   return json::object();
 }
 
 json delete_topic(KafkaCalls& client, const std::string& name) {
+  if (kafka::is_internal_topic(name)) {
+    throw Refusal(403,
+                  fmt::format("the console does not delete {}, because the brokers keep the state "
+                              "of all groups or transactions in such a topic",
+                              name),
+                  "to delete one group, use kafka-consumer-groups.sh --delete");
+  }
   kafka::DeleteTopicsRequest request;
   request.topics.emplace_back().name = name;
   request.timeout_ms = admin_timeout_ms;
-  const HostPort broker = client.any();
-  const auto reply = client.ask<kafka::DeleteTopicsResponse>(broker, request);
-  const auto& deleted = reply.message.responses.at(0);
-  check(deleted.error_code, "topic " + name, deleted.error_message);
+  const auto response = ask_controller<kafka::DeleteTopicsResponse>(client, request);
+  const auto& deleted = response.responses.at(0);
+  check_change(deleted.error_code, "topic " + name, deleted.error_message, "");
   return json::object();
 }
 

@@ -27,7 +27,7 @@ inline constexpr OffsetQuery at_replica_end{.timestamp = log_end, .of_replica = 
 
 inline constexpr int32_t admin_timeout_ms = 8000;
 
-// By topic and partition; a partition without a leader is left out.
+// By topic and partition. A partition is left out if it has no leader, or if that returns an error.
 using Offsets = std::map<std::pair<std::string, int32_t>, int64_t>;
 
 // For each partition in the metadata: one request to each leader.
@@ -35,6 +35,11 @@ Offsets offsets_of(KafkaCalls& client, const kafka::MetadataResponse& metadata, 
 // For the partitions that one node leads; with `of_replica`, for all that it has.
 Offsets offsets_at(KafkaCalls& client, int32_t node, const HostPort& address,
                    const kafka::MetadataResponse& metadata, OffsetQuery query);
+
+// Returns the partition's offset, or throws a Refusal if its leader did not report one.
+int64_t required_offset(const Offsets& offsets, const Offsets::key_type& partition);
+// Returns the partition's offset, or null if it is unknown.
+json offset_or_null(const Offsets& offsets, const Offsets::key_type& partition);
 
 json name_topics(KafkaCalls& client);  // without records and bytes
 json list_topics(KafkaCalls& client);
