@@ -70,6 +70,11 @@ json clean_up(ConsoleParts& parts, const Request& request) {
   return json::object();
 }
 
+// A path cannot hold every group id, such as "..", so the parameter `id` can replace that part.
+std::string group_id_in(const Request& request, size_t part) {
+  return request.query.contains("id") ? std::string(request.parameter("id")) : request.path[part];
+}
+
 template <auto member>
 json ask_drills(ConsoleParts& parts, const Request& request) {
   return (parts.drills.*member)(request);
@@ -98,7 +103,8 @@ constexpr std::array routes = {
           }},
     Route{"GET", "api/charts/groups/*",
           [](ConsoleParts& parts, const Request& request) {
-            return parts.sampler.chart([&](const Charts& all) { return all.of_group(request.path[3]); });
+            const std::string id = group_id_in(request, 3);
+            return parts.sampler.chart([&](const Charts& all) { return all.of_group(id); });
           }},
     Route{"POST", "api/cluster/*",
           [](ConsoleParts& parts, const Request& request) {
@@ -197,15 +203,15 @@ constexpr std::array routes = {
           [](ConsoleParts& parts, const Request&) { return list_groups(parts.client); }},
     Route{"GET", "api/groups/*",
           [](ConsoleParts& parts, const Request& request) {
-            return describe_group(parts.client, request.path[2]);
+            return describe_group(parts.client, group_id_in(request, 2));
           }},
     Route{"POST", "api/groups/*/offsets",
           [](ConsoleParts& parts, const Request& request) {
-            return set_offsets(parts.writer, request.path[2], object_in(request));
+            return set_offsets(parts.writer, group_id_in(request, 2), object_in(request));
           }},
     Route{"GET", "api/groups/*/reset",
           [](ConsoleParts& parts, const Request& request) {
-            return plan_reset(parts.client, request.path[2], request);
+            return plan_reset(parts.client, group_id_in(request, 2), request);
           }},
     Route{"GET", "api/diagnoses", &describe_diagnoses},
     Route{"GET", "api/drills", &ask_drills<&Drills::list>},

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "labs/console/cluster/group_lag.h"
 #include "labs/console/cluster/replication.h"
 
 namespace kraftlab::console {
@@ -88,15 +89,15 @@ NamedValues rates_out(const Reading& before, const Reading& now, double seconds)
   return rates;
 }
 
+// A lag that is only known to be within a range is a gap.
 NamedValues group_lags(const Reading& now) {
   NamedValues lags;
+  const PartitionCounts counts =
+      now.metadata ? partition_counts_of(*now.metadata) : PartitionCounts();
   for (const auto& [id, group] : now.groups) {
-    const bool is_known =
-        !group.offsets.empty() && std::ranges::all_of(group.offsets, [&](const auto& each) {
-          return now.ends.contains(each.first);
-        });
-    if (group.lag || is_known) {
-      lags[id] = static_cast<double>(group.lag.value_or(lag_of(group.offsets, now.ends)));
+    const LagRange lag = lag_of(with_whole_topics(group.offsets, counts), {}, now.ends);
+    if (group.lag || (!group.offsets.empty() && lag.is_exact())) {
+      lags[id] = static_cast<double>(group.lag.value_or(lag.min));
     }
   }
   return lags;

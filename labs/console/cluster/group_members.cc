@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/client/coordinator_channel.h"
+#include "protocol/api/10_find_coordinator.h"
 #include "protocol/api/15_describe_groups.h"
 #include "protocol/api/69_consumer_group_describe.h"
 #include "protocol/api/77_share_group_describe.h"
@@ -138,6 +140,22 @@ void add_members(KafkaCalls& client, HostPort coordinator, const std::vector<Lis
 }
 
 }  // namespace
+
+HostPort coordinator_of(KafkaCalls& client, const std::string& group) {
+  const kafka::FindCoordinatorRequest request{.coordinator_key = group};
+  const HostPort broker = client.any();
+  const auto reply =
+      client.ask<kafka::FindCoordinatorResponse>(broker, request, kafka::find_one_coordinator);
+  check(reply.message.error_code, "group " + group, reply.message.error_message);
+  return HostPort{reply.message.host, reply.message.port};
+}
+
+std::vector<ListedGroup> groups_at(KafkaCalls& client, HostPort broker) {
+  const kafka::ListGroupsRequest request;
+  auto reply = client.ask<kafka::ListGroupsResponse>(broker, request);
+  check(reply.message.error_code, "groups");
+  return std::move(reply.message.groups);
+}
 
 MembersOfGroups members_at(KafkaCalls& client, HostPort coordinator,
                            const std::vector<ListedGroup>& groups) {

@@ -1,4 +1,4 @@
-// The members of groups. Each type of group has a request of its own that describes them.
+// Finds groups and their members. Each type of group has a request that describes them.
 #pragma once
 
 #include <map>
@@ -30,6 +30,9 @@ struct Members {
     described.push_back(std::move(member));
   }
 };
+
+HostPort coordinator_of(KafkaCalls& client, const std::string& group);
+std::vector<ListedGroup> groups_at(KafkaCalls& client, HostPort broker);
 
 // By group. A group of an unknown type is left out.
 using MembersOfGroups = std::map<std::string, Members>;

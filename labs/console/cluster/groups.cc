@@ -6,43 +6,25 @@
 #include <chrono>
 #include <map>
 
-#include "broker/client/coordinator_channel.h"
+#include "labs/console/cluster/group_lag.h"
 #include "labs/console/cluster/group_members.h"
 #include "labs/console/cluster/records.h"
 #include "labs/console/cluster/topics.h"
-#include "protocol/api/08_offset_commit.h"
 #include "protocol/api/09_offset_fetch.h"
-#include "protocol/api/10_find_coordinator.h"
 #include "protocol/api/90_describe_share_group_offsets.h"
-#include "protocol/api/91_alter_share_group_offsets.h"
 
 namespace kraftlab::console {
 namespace {
 
-// The last versions that name topics as a person does.
+// The last version that names topics as a person does.
 constexpr int16_t offset_fetch_by_name = 9;
-constexpr int16_t offset_commit_by_name = 9;
 
 using Committed = std::map<std::string, Offsets>;  // by group
 
-HostPort coordinator_of(KafkaCalls& client, const std::string& group) {
-  const kafka::FindCoordinatorRequest request{.coordinator_key = group};
-  const HostPort broker = client.any();
-  const auto reply =
-      client.ask<kafka::FindCoordinatorResponse>(broker, request, kafka::find_one_coordinator);
-  check(reply.message.error_code, "group " + group, reply.message.error_message);
-  return HostPort{reply.message.host, reply.message.port};
-}
-
-std::vector<ListedGroup> groups_at(KafkaCalls& client, HostPort broker) {
-  const kafka::ListGroupsRequest request;
-  auto reply = client.ask<kafka::ListGroupsResponse>(broker, request);
-  check(reply.message.error_code, "groups");
-  return std::move(reply.message.groups);
-}
-
+// A group whose offsets the coordinator does not return is left out, or is a Refusal if it is
+// `required`.
 Committed committed_at(KafkaCalls& client, HostPort coordinator,
-                       const std::vector<ListedGroup>& groups) {
+                       const std::vector<ListedGroup>& groups, bool required = false) {
   Committed committed;
   kafka::OffsetFetchRequest request;
   for (const ListedGroup& group : groups) {
@@ -56,6 +38,9 @@ Committed committed_at(KafkaCalls& client, HostPort coordinator,
   const auto reply =
       client.ask<kafka::OffsetFetchResponse>(coordinator, request, offset_fetch_by_name);
   for (const auto& group : reply.message.groups) {
+    if (required) {
+      check(group.error_code, "offsets of group " + group.group_id);
+    }
     for (const auto& topic : group.topics) {
       for (const auto& partition : topic.partitions) {
         if (partition.error_code == 0 && partition.committed_offset >= 0) {
@@ -98,16 +83,6 @@ ShareProgress share_progress_at(KafkaCalls& client, HostPort coordinator, const 
   return progress;
 }
 
-std::vector<std::string> topics_in(const Offsets& offsets) {
-  std::vector<std::string> topics;
-  for (const auto& [partition, offset] : offsets) {
-    if (topics.empty() || topics.back() != partition.first) {
-      topics.push_back(partition.first);
-    }
-  }
-  return topics;
-}
-
 // How old the first record is that the group has not read.
 json lag_ms_of(KafkaCalls& client, const kafka::MetadataResponse& metadata,
                const std::string& topic, int32_t partition, int64_t offset) {
@@ -118,127 +93,72 @@ json lag_ms_of(KafkaCalls& client, const kafka::MetadataResponse& metadata,
   return timestamp ? json(std::max<int64_t>(0, now - *timestamp)) : json();
 }
 
-json describe_offsets(KafkaCalls& client, Offsets committed, const Offsets& known_lags,
-                      const Members& members) {
-  constexpr int aged_max = 100;  // partitions whose age is looked up: one request each
+Offsets with_assigned(Offsets committed, const Members& members) {
   for (const auto& [partition, owner] : members.owners) {
-    committed.try_emplace(partition, -1);
+    committed.try_emplace(partition, no_commit);
   }
-  json described = json::array();
-  if (committed.empty()) {
-    return described;
+  return committed;
+}
+
+// "offsets" has the partitions with a commit or a member, and "other_partitions" the remaining
+// partitions of their topics.
+void add_offsets(json& group, KafkaCalls& client, const ShareProgress& progress,
+                 const Members& members) {
+  constexpr int aged_max = 100;  // partitions whose age is looked up: one request each
+  const Offsets own = with_assigned(progress.starts, members);
+  group["offsets"] = json::array();
+  group["other_partitions"] = json::array();
+  if (own.empty()) {
+    return;
   }
-  const auto metadata = client.metadata(topics_in(committed));
+  const auto metadata = client.metadata(topics_in(own));
+  const Offsets starts = offsets_of(client, metadata, at_log_start);
   const Offsets ends = offsets_of(client, metadata, at_log_end);
   int aged = 0;
-  for (const auto& [partition, offset] : committed) {
+  for (const auto& [partition, offset] : with_whole_topics(own, partition_counts_of(metadata))) {
     const auto end = ends.find(partition);
     const auto owner = members.owners.find(partition);
     json each = {{"topic", partition.first}, {"partition", partition.second}};
     each["committed"] = offset < 0 ? json() : json(offset);
-    each["end"] = end == ends.end() ? json() : json(end->second);
+    each["start"] = offset_or_null(starts, partition);
+    each["end"] = offset_or_null(ends, partition);
     each["member"] = owner == members.owners.end() ? json() : json(owner->second);
     each["lag"] = nullptr;
     each["lag_ms"] = nullptr;
-    if (offset >= 0 && end != ends.end()) {
-      const int64_t lag = known_lags.contains(partition)
-                              ? known_lags.at(partition)
-                              : std::max<int64_t>(0, end->second - offset);
+    if (offset >= 0 && end != ends.end() && offset <= end->second) {
+      const int64_t lag =
+          progress.lags.contains(partition) ? progress.lags.at(partition) : end->second - offset;
       each["lag"] = lag;
       each["lag_ms"] = lag == 0 ? json(0) : json();
       if (lag > 0 && ++aged <= aged_max) {
         each["lag_ms"] = lag_ms_of(client, metadata, partition.first, partition.second, offset);
       }
     }
-    described.push_back(std::move(each));
-  }
-  return described;
-}
-
-// Null if a partition has no leader, or if 0 would hide records that have no committed offset.
-json known_lag(const Offsets& committed, const Offsets& ends) {
-  const int64_t lag = lag_of(committed, ends);
-  for (const std::string& topic : topics_in(committed)) {
-    for (auto end = ends.lower_bound({topic, 0}); end != ends.end() && end->first.first == topic;
-         ++end) {
-      if (end->second > 0 && !committed.contains(end->first) && lag == 0) {
-        return nullptr;
-      }
-    }
-  }
-  const auto has_end = [&](const auto& offset) { return ends.contains(offset.first); };
-  return std::ranges::all_of(committed, has_end) ? json(lag) : json();
-}
-
-// The body is one offset, or has a list of them as "offsets".
-Offsets offsets_in(const json& body) {
-  const json listed = body.value("offsets", json::array({body}));
-  if (!listed.is_array() || listed.empty()) {
-    throw Refusal(400, "'offsets' has to be a list with at least one offset");
-  }
-  Offsets offsets;
-  for (const json& wanted : listed) {
-    const bool is_whole = wanted.contains("topic") && wanted["topic"].is_string() &&
-                          wanted.contains("partition") && wanted["partition"].is_number_integer() &&
-                          wanted.contains("offset") && wanted["offset"].is_number_integer();
-    if (!is_whole) {
-      throw Refusal(400, "to set an offset takes a topic, a partition and an offset");
-    }
-    const auto partition = static_cast<int32_t>(number_field(wanted, "partition", 0, INT32_MAX));
-    offsets[{wanted["topic"], partition}] = number_field(wanted, "offset", INT64_MIN, INT64_MAX);
-  }
-  return offsets;
-}
-
-void check_partitions(const std::string& id, const std::string& topic, const auto& partitions) {
-  for (const auto& partition : partitions) {
-    check(partition.error_code,
-          fmt::format("offset of group {} in {}-{}", id, topic, partition.partition_index));
+    group[own.contains(partition) ? "offsets" : "other_partitions"].push_back(std::move(each));
   }
 }
 
-void set_start_offsets(KafkaCalls& client, HostPort coordinator, const std::string& id,
-                       const Offsets& offsets) {
-  kafka::AlterShareGroupOffsetsRequest request{.group_id = id};
-  for (const auto& [partition, offset] : offsets) {
-    if (request.topics.empty() || request.topics.back().topic_name != partition.first) {
-      request.topics.emplace_back().topic_name = partition.first;
-    }
-    request.topics.back().partitions.push_back({partition.second, offset});
+// The ends must be newer than the commits. A commit beyond its end then makes the consumer use its
+// auto.offset.reset, like a missing commit.
+void add_lag(json& group, Offsets committed, const Offsets& starts, const Offsets& ends) {
+  for (auto& [partition, offset] : committed) {
+    const auto end = ends.find(partition);
+    offset = end != ends.end() && offset > end->second ? no_commit : offset;
   }
-  const auto reply = client.ask<kafka::AlterShareGroupOffsetsResponse>(coordinator, request);
-  check(reply.message.error_code, "group " + id, reply.message.error_message);
-  for (const auto& topic : reply.message.responses) {
-    check_partitions(id, topic.topic_name, topic.partitions);
-  }
-}
-
-void commit_offsets(KafkaCalls& client, const HostPort& coordinator, const std::string& id,
-                    const Offsets& offsets) {
-  kafka::OffsetCommitRequest request{.group_id = id};
-  for (const auto& [partition, offset] : offsets) {
-    if (request.topics.empty() || request.topics.back().name != partition.first) {
-      request.topics.emplace_back().name = partition.first;
-    }
-    request.topics.back().partitions.push_back(
-        {.partition_index = partition.second, .committed_offset = offset});
-  }
-  const auto reply =
-      client.ask<kafka::OffsetCommitResponse>(coordinator, request, offset_commit_by_name);
-  for (const auto& topic : reply.message.topics) {
-    check_partitions(id, topic.name, topic.partitions);
-  }
+  const LagRange lag = lag_of(committed, starts, ends);
+  group["lag"] = lag.is_exact() ? json(lag.min) : json();
+  group["lag_min"] = lag.min;
+  group["lag_max"] = lag.max ? json(*lag.max) : json();
 }
 
 }  // namespace
 
-int64_t lag_of(const Offsets& committed, const Offsets& ends) {
-  int64_t lag = 0;
-  for (const auto& [partition, offset] : committed) {
-    const auto end = ends.find(partition);
-    lag += end == ends.end() ? 0 : std::max<int64_t>(0, end->second - offset);
-  }
-  return lag;
+bool lacks_a_coordinator(const kafka::MetadataResponse& metadata) {
+  return std::ranges::any_of(metadata.topics, [](const auto& topic) {
+    return topic.name == "__consumer_offsets" &&
+           std::ranges::any_of(topic.partitions,
+                               [](const auto& each) { return each.leader_id < 0; });
+  });
 }
 
 std::map<std::string, GroupProgress> progress_at(KafkaCalls& client, const HostPort& coordinator) {
@@ -264,20 +184,19 @@ std::map<std::string, GroupProgress> progress_at(KafkaCalls& client, const HostP
 
 json list_groups(KafkaCalls& client) {
   const auto metadata = client.metadata();
-  const Offsets ends = offsets_of(client, metadata, at_log_end);
   std::map<std::string, json> described;  // by id
+  Committed committed;
   for (const auto& broker : metadata.brokers) {
     const HostPort address = address_of(metadata, broker.node_id);
     const auto groups = groups_at(client, address);
-    const Committed committed = committed_at(client, address, groups);
+    committed.merge(committed_at(client, address, groups));
     for (const ListedGroup& group : groups) {
-      const auto offsets = committed.find(group.group_id);
       described[group.group_id] = {
           {"id", group.group_id},
           {"state", group.group_state},
           {"protocol", group.group_type.empty() ? group.protocol_type : group.group_type},
           {"members", nullptr},
-          {"lag", offsets == committed.end() ? json() : known_lag(offsets->second, ends)}};
+          {"lag", nullptr}};
       if (group.group_type == "share") {
         const ShareProgress progress = share_progress_at(client, address, group.group_id);
         described[group.group_id]["lag"] = progress.has_lag() ? json(progress.lag) : json();
@@ -286,9 +205,18 @@ json list_groups(KafkaCalls& client) {
     const MembersOfGroups all = members_at(client, address, groups);
     for (const auto& [id, members] : all) {
       described[id]["members"] = members.error == 0 ? json(members.described.size()) : json();
+      if (committed.contains(id)) {
+        committed[id] = with_assigned(committed[id], members);
+      }
     }
   }
-  json answer = {{"groups", json::array()}};
+  const Offsets starts = offsets_of(client, metadata, at_log_start);
+  const Offsets ends = offsets_of(client, metadata, at_log_end);
+  const PartitionCounts counts = partition_counts_of(metadata);
+  for (const auto& [id, offsets] : committed) {
+    add_lag(described[id], with_whole_topics(offsets, counts), starts, ends);
+  }
+  json answer = {{"groups", json::array()}, {"complete", !lacks_a_coordinator(metadata)}};
   for (auto& [id, group] : described) {
     answer["groups"].push_back(std::move(group));
   }
@@ -309,7 +237,7 @@ json describe_group(KafkaCalls& client, const std::string& id) {
   if (groups[0].group_type == "share") {
     progress = share_progress_at(client, coordinator, id);
   } else {
-    Committed committed = committed_at(client, coordinator, groups);
+    Committed committed = committed_at(client, coordinator, groups, /*required=*/true);
     progress.starts = std::move(committed[id]);
   }
   json answer = {{"id", id},
@@ -319,31 +247,8 @@ json describe_group(KafkaCalls& client, const std::string& id) {
                  {"protocol", members.protocol},
                  {"leader", nullptr},
                  {"members", members.described}};
-  answer["offsets"] = describe_offsets(client, std::move(progress.starts), progress.lags, members);
+  add_offsets(answer, client, progress, members);
   return answer;
-}
-
-void require_inactive(const std::string& id, const std::string& state) {
-  if (!state.empty() && state != "Empty" && state != "Dead") {
-    throw Refusal(409, fmt::format("group {} has active members, so its offsets cannot be reset", id),
-                  "stop its consumers, and wait until the group's state is Empty");
-  }
-}
-
-json set_offsets(KafkaCalls& client, const std::string& id, const json& wanted) {
-  const Offsets offsets = offsets_in(wanted);
-  const HostPort coordinator = coordinator_of(client, id);
-  const auto groups = groups_at(client, coordinator);
-  const auto listed = std::ranges::find(groups, id, &ListedGroup::group_id);
-  if (listed != groups.end()) {
-    require_inactive(id, listed->group_state);
-  }
-  if (listed != groups.end() && listed->group_type == "share") {
-    set_start_offsets(client, coordinator, id, offsets);
-  } else {
-    commit_offsets(client, coordinator, id, offsets);
-  }
-  return json::object();
 }
 
 json groups_reading(KafkaCalls& client, const kafka::MetadataResponse& metadata,

@@ -19,17 +19,11 @@ struct GroupProgress {
 
 // Of all groups that this broker coordinates, by id.
 std::map<std::string, GroupProgress> progress_at(KafkaCalls& client, const HostPort& coordinator);
-// A partition whose end is not known counts nothing.
-int64_t lag_of(const Offsets& committed, const Offsets& ends);
+// Whether a partition of __consumer_offsets has no leader. No broker then lists its groups.
+bool lacks_a_coordinator(const kafka::MetadataResponse& metadata);
 
 json list_groups(KafkaCalls& client);
 json describe_group(KafkaCalls& client, const std::string& id);
-
-// Throws a Refusal if a group in this state has members. Old brokers report an empty state.
-void require_inactive(const std::string& id, const std::string& state);
-
-// Takes {"topic", "partition", "offset"}, or a list of those as {"offsets"}.
-json set_offsets(KafkaCalls& client, const std::string& id, const json& wanted);
 
 // Groups that committed offsets of a topic: [{"id", "offsets": {"0": 142}}].
 json groups_reading(KafkaCalls& client, const kafka::MetadataResponse& metadata,

@@ -20,15 +20,6 @@ int64_t wall_clock_ms() {
   return duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
 }
 
-// Whether a partition of __consumer_offsets has no leader. No broker then lists its groups.
-bool lacks_a_coordinator(const kafka::MetadataResponse& metadata) {
-  return std::ranges::any_of(metadata.topics, [](const auto& topic) {
-    return topic.name == "__consumer_offsets" &&
-           std::ranges::any_of(topic.partitions,
-                               [](const auto& each) { return each.leader_id < 0; });
-  });
-}
-
 int64_t pause_after(const Reading& reading) {
   int64_t offsets = std::ssize(reading.ends);
   for (const auto& [id, group] : reading.groups) {

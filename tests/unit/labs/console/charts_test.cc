@@ -56,6 +56,14 @@ TEST(ConsoleCharts, OutCountsNeitherAFirstCommitNorARewind) {
   EXPECT_EQ(charted(charts.of_group("billing"), "lag"), "[null,50.0,0.0,100.0,null]");
 }
 
+TEST(ConsoleCharts, TheLagIsAGapWhileRecordsHaveNoCommittedOffset) {
+  Charts charts;
+  charts.add(with_commit(reading_of(0, {100, 0}), "billing", 60));
+  charts.add(with_commit(reading_of(5, {100, 50}), "billing", 60));
+  charts.add(with_commit(reading_of(10, {100, -1}), "billing", 60));
+  EXPECT_EQ(charted(charts.of_group("billing"), "lag"), "[40.0,null,null]");
+}
+
 TEST(ConsoleCharts, APauseOfTheConsoleIsAGap) {
   Charts charts;
   charts.add(reading_of(0, {0}));
