@@ -42,14 +42,17 @@ ToolError client_error(const Error& error) {
 }
 
 Result<BrokerLink> BrokerLink::open(const HostPort& address, const NetworkConfig& config,
-                                    int64_t timeout_ms, int cancel_descriptor) {
-  auto connection = TRY(ClientConnection::open(
-      address, config, add_sat(steady_clock_ms(), timeout_ms), cancel_descriptor));
+                                    int64_t timeout_ms, int cancel_descriptor,
+                                    KeepWaiting keep_waiting) {
+  const int64_t deadline_ms = add_sat(steady_clock_ms(), timeout_ms);
+  auto connection = TRY(ClientConnection::open(address, config, deadline_ms, cancel_descriptor,
+                                               std::move(keep_waiting)));
   BrokerLink link(std::move(connection), config);
   TRY(link.learn_versions(config.software_name, timeout_ms));
   if (config.sasl) {
     TRY(link.log_in(*config.sasl, timeout_ms));
   }
+  link.connection_.finish_setup();
   return link;
 }
 

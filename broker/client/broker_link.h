@@ -33,7 +33,8 @@ class BrokerLink {
   };
 
   [[nodiscard]] static Result<BrokerLink> open(const HostPort& address, const NetworkConfig& config,
-                                               int64_t timeout_ms, int cancel_descriptor = -1);
+                                               int64_t timeout_ms, int cancel_descriptor = -1,
+                                               KeepWaiting keep_waiting = {});
 
   template <Message Response, Message Request>
   [[nodiscard]] Result<Response> ask(const Request& request, int64_t timeout_ms,

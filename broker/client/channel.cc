@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <mutex>
 #include <set>
+#include <utility>
+
+#include "broker/client/metadata.h"
 
 namespace kafka {
 
@@ -30,7 +33,15 @@ bool is_retriable(const ToolError& error) {
   return error.code && is_retriable(*error.code);
 }
 
-ToolResult<BrokerLink*> Channel::connect(const HostPort& address, int64_t timeout_ms_max) {
+ToolResult<BrokerLink*> Channel::connect(const HostPort& address) {
+  return open(address, INT64_MAX, [this, &address, began_ms = steady_clock_ms()] {
+    metadata_.request_update();
+    return !metadata_.has_dropped(address, began_ms);
+  });
+}
+
+ToolResult<BrokerLink*> Channel::open(const HostPort& address, int64_t timeout_ms_max,
+                                      KeepWaiting keep_waiting) {
   close_if_stale();
   if (link_ && link_->connection().address() == address) {
     return &*link_;
@@ -42,7 +53,8 @@ ToolResult<BrokerLink*> Channel::connect(const HostPort& address, int64_t timeou
     worker_.pause(config_.reconnect_backoff.after(failures - 1));
   }
   const int64_t timeout_ms = std::min(config_.setup_timeout.after(failures), timeout_ms_max);
-  auto opened = BrokerLink::open(address, config_, timeout_ms, worker_.cancel_descriptor());
+  auto opened = BrokerLink::open(address, config_, timeout_ms, worker_.cancel_descriptor(),
+                                 std::move(keep_waiting));
   if (opened) {
     failures = 0;
     return &link_.emplace(std::move(*opened));
@@ -61,7 +73,7 @@ ToolResult<BrokerLink*> Channel::connect(const HostPort& address, int64_t timeou
 ToolResult<HostPort> Channel::connect_to_any(const std::vector<HostPort>& addresses) {
   const HostPort& address = addresses[turn_++ % addresses.size()];
   const bool has_alternative = ++failed_attempts_ < std::ssize(addresses);
-  TRY(connect(address, has_alternative ? first_look_ms : INT64_MAX));
+  TRY(open(address, has_alternative ? first_look_ms : INT64_MAX, {}));
   failed_attempts_ = 0;
   return address;
 }

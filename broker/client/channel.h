@@ -1,5 +1,9 @@
 // Channel: a worker's link to one broker at a time. It connects on demand, waits for
 // reconnect.backoff.ms after a failure, and warns once about each address that it cannot reach.
+//
+// The address of a dead host is silent, and refuses nothing. So the client refreshes its metadata
+// while a connection is pending. Other workers then take over the partitions that have a new leader,
+// and the channel abandons the attempt when the cluster no longer lists the address.
 #pragma once
 
 #include <optional>
@@ -13,13 +17,15 @@ namespace kafka {
 // Whether the same request may succeed later.
 [[nodiscard]] bool is_retriable(const ToolError& error);
 
+class Metadata;
+
 class Channel {
  public:
-  Channel(const NetworkConfig& config, const Worker& worker) : config_(config), worker_(worker) {}
+  Channel(const NetworkConfig& config, const Worker& worker, Metadata& metadata)
+      : config_(config), worker_(worker), metadata_(metadata) {}
 
   // Returns a link to the address. It may replace the current link, so no request may be in flight.
-  [[nodiscard]] ToolResult<BrokerLink*> connect(const HostPort& address,
-                                                int64_t timeout_ms_max = INT64_MAX);
+  [[nodiscard]] ToolResult<BrokerLink*> connect(const HostPort& address);
   // Makes one connection attempt, taking the addresses in turn. Returns the address that it used.
   [[nodiscard]] ToolResult<HostPort> connect_to_any(const std::vector<HostPort>& addresses);
 
@@ -44,8 +50,12 @@ class Channel {
   void close_if_stale();
 
  private:
+  [[nodiscard]] ToolResult<BrokerLink*> open(const HostPort& address, int64_t timeout_ms_max,
+                                             KeepWaiting keep_waiting);
+
   const NetworkConfig& config_;
   const Worker& worker_;
+  Metadata& metadata_;
   std::optional<BrokerLink> link_;
   std::map<std::string, int64_t> failures_;  // The number of consecutive failures for each address.
   size_t turn_ = 0;

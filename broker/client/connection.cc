@@ -8,12 +8,14 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
 #include <memory>
 #include <utility>
 
+#include "broker/client/common/console.h"
 #include "broker/client/connection_failures.h"
 #include "broker/client/worker.h"
 
@@ -34,8 +36,9 @@ void set_socket_option(int fd, int level, int option, int value) {
 
 Result<ClientConnection> ClientConnection::open(const HostPort& address,
                                                 const NetworkConfig& config, int64_t deadline_ms,
-                                                int cancel_descriptor) {
+                                                int cancel_descriptor, KeepWaiting keep_waiting) {
   ClientConnection connection(address, cancel_descriptor);
+  connection.keep_waiting_ = std::move(keep_waiting);
   addrinfo hints{};
   hints.ai_family = config.address_family;
   hints.ai_socktype = SOCK_STREAM;
@@ -99,12 +102,14 @@ Result<> ClientConnection::complete_handshake(int64_t deadline_ms) {
 ClientConnection::ClientConnection(ClientConnection&& other) noexcept
     : address_(std::move(other.address_)),
       cancel_descriptor_(other.cancel_descriptor_),
+      keep_waiting_(std::move(other.keep_waiting_)),
       fd_(std::exchange(other.fd_, -1)),
       tls_(std::move(other.tls_)) {}
 
 ClientConnection& ClientConnection::operator=(ClientConnection&& other) noexcept {
   std::swap(address_, other.address_);
   std::swap(cancel_descriptor_, other.cancel_descriptor_);
+  std::swap(keep_waiting_, other.keep_waiting_);
   std::swap(fd_, other.fd_);
   std::swap(tls_, other.tls_);
   return *this;
@@ -203,8 +208,15 @@ Result<size_t> ClientConnection::read_socket(std::span<uint8_t> bytes, int64_t d
 bool ClientConnection::wait_for(short events, int64_t deadline_ms, int wake_descriptor) const {
   std::array<pollfd, 3> waited = {pollfd{fd_, events, 0}, pollfd{cancel_descriptor_, POLLIN, 0},
                                   pollfd{wake_descriptor, POLLIN, 0}};
-  poll_until(waited, deadline_ms);
-  return waited[0].revents != 0;
+  const auto is_ready = [](const pollfd& one) { return one.revents != 0; };
+  for (;;) {
+    const int64_t until_ms =
+        keep_waiting_ ? std::min(deadline_ms, steady_clock_ms() + first_look_ms) : deadline_ms;
+    poll_until(waited, until_ms);
+    if (until_ms == deadline_ms || std::ranges::any_of(waited, is_ready) || !keep_waiting_()) {
+      return is_ready(waited[0]);
+    }
+  }
 }
 
 std::unexpected<Error> ClientConnection::broken(std::string_view what) const {

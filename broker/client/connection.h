@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -18,13 +19,18 @@ struct addrinfo;
 
 namespace kafka {
 
+// A connection that is being set up calls this function after each first_look_ms of silence. The
+// attempt is abandoned if it returns false.
+using KeepWaiting = std::function<bool()>;
+
 class ClientConnection {
  public:
   // Connects, trying every address that the host name resolves to. Every wait ends when
   // `cancel_descriptor` becomes readable; -1 disables that. Deadlines are in steady_clock_ms().
   [[nodiscard]] static Result<ClientConnection> open(const HostPort& address,
                                                      const NetworkConfig& config,
-                                                     int64_t deadline_ms, int cancel_descriptor);
+                                                     int64_t deadline_ms, int cancel_descriptor,
+                                                     KeepWaiting keep_waiting = {});
 
   ClientConnection(ClientConnection&& other) noexcept;
   ClientConnection& operator=(ClientConnection&& other) noexcept;
@@ -33,6 +39,8 @@ class ClientConnection {
   ~ClientConnection();
 
   [[nodiscard]] const HostPort& address() const { return address_; }
+  // Ends the calls of `keep_waiting`.
+  void finish_setup() { keep_waiting_ = nullptr; }
 
   // Sends a whole frame, which includes its size prefix.
   [[nodiscard]] Result<> send(std::span<const uint8_t> frame, int64_t deadline_ms);
@@ -60,6 +68,7 @@ class ClientConnection {
 
   HostPort address_;
   int cancel_descriptor_ = -1;
+  KeepWaiting keep_waiting_;
   int fd_ = -1;
   std::optional<TlsSession> tls_;
 };

@@ -17,9 +17,12 @@ inline constexpr int16_t find_one_coordinator = 3;
 
 class CoordinatorChannel {
  public:
-  CoordinatorChannel(const NetworkConfig& config, const Worker& worker, const Metadata& metadata,
+  CoordinatorChannel(const NetworkConfig& config, const Worker& worker, Metadata& metadata,
                      CoordinatorType type, std::string key)
-      : channel_(config, worker), metadata_(metadata), type_(type), key_(std::move(key)) {}
+      : channel_(config, worker, metadata),
+        metadata_(metadata),
+        type_(type),
+        key_(std::move(key)) {}
 
   // Sends the request once, without retries. Pass the response's error codes to check().
   template <Message Response, Message Request>

@@ -120,6 +120,13 @@ std::vector<HostPort> Metadata::addresses() const {
   return addresses;
 }
 
+bool Metadata::has_dropped(const HostPort& address, int64_t since_ms) const {
+  const std::scoped_lock lock(mutex_);
+  return view_.requested_ms > since_ms &&
+         std::ranges::none_of(view_.brokers,
+                              [&](const auto& broker) { return broker.second == address; });
+}
+
 void Metadata::step() {
   channel_.close_if_stale();
   std::unique_lock lock(mutex_);

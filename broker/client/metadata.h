@@ -75,7 +75,8 @@ class Metadata {
   // The listener runs on the worker's thread. Retriable errors are not passed to it.
   using Listener = std::function<void(const ToolResult<ClusterView>&)>;
 
-  explicit Metadata(const NetworkConfig& config) : config_(config), channel_(config, worker_) {}
+  explicit Metadata(const NetworkConfig& config)
+      : config_(config), channel_(config, worker_, *this) {}
   Metadata(const Metadata&) = delete;
   Metadata& operator=(const Metadata&) = delete;
   ~Metadata() { stop(); }
@@ -89,6 +90,8 @@ class Metadata {
   void watch(const std::set<std::string>& topics);
   // Returns the addresses for requests that any broker can serve. The list is never empty.
   [[nodiscard]] std::vector<HostPort> addresses() const;
+  // Returns whether a view that was requested after `since_ms` has no broker at the address.
+  [[nodiscard]] bool has_dropped(const HostPort& address, int64_t since_ms) const;
 
  private:
   void step();

@@ -27,7 +27,7 @@ Topic& entry_of(std::vector<Topic>& topics, std::string Topic::* name, const std
 }  // namespace
 
 Fetcher::Fetcher(ConsumerState& state, int32_t broker)
-    : state_(state), broker_(broker), channel_(state.config.network, worker_) {
+    : state_(state), broker_(broker), channel_(state.config.network, worker_, state.metadata) {
   state_.workers.push_back(&worker_);
   worker_.start([this] { step(); });
 }

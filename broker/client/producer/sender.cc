@@ -33,7 +33,7 @@ void ProducerState::wake_senders() const {
 }
 
 Sender::Sender(ProducerState& state, int32_t leader)
-    : state_(state), leader_(leader), channel_(state.config.network, worker_) {
+    : state_(state), leader_(leader), channel_(state.config.network, worker_, state.metadata) {
   worker_.start([this] { step(); });
 }
 
