@@ -15,7 +15,7 @@ void remove_symptoms(Diagnoses& found) {
        {"frequent-rebalances", "session-expired", "redelivered", "closed-without-fetch"}},
       {"slow-poll",
        {"commit-rejected", "no-commits", "stuck-consumer", "frequent-rebalances",
-        "commit-off-by-one", "session-expired"}},
+        "commit-off-by-one", "session-expired", "not-fetching"}},
       {"session-expired",
        {"commit-rejected", "no-commits", "stuck-consumer", "frequent-rebalances",
         "commit-off-by-one", "redelivered"}},
@@ -72,8 +72,8 @@ Diagnoses diagnose(const Traffic& traffic) {
   Diagnoses found;
   for (const auto find :
        {diagnose_connections, diagnose_rejections, diagnose_topics, diagnose_groups,
-        diagnose_assignments, diagnose_offsets, diagnose_progress, diagnose_deliveries,
-        diagnose_durability, diagnose_keys, diagnose_writes}) {
+        diagnose_assignments, diagnose_offsets, diagnose_share_groups, diagnose_progress,
+        diagnose_deliveries, diagnose_durability, diagnose_keys, diagnose_writes}) {
     find(traffic, found);
   }
   std::erase_if(found, [&](const Diagnosis& one) {

@@ -78,6 +78,7 @@ void diagnose_keys(const Traffic& traffic, Diagnoses& found);
 void diagnose_offsets(const Traffic& traffic, Diagnoses& found);
 void diagnose_progress(const Traffic& traffic, Diagnoses& found);
 void diagnose_rejections(const Traffic& traffic, Diagnoses& found);
+void diagnose_share_groups(const Traffic& traffic, Diagnoses& found);
 void diagnose_topics(const Traffic& traffic, Diagnoses& found);
 void diagnose_writes(const Traffic& traffic, Diagnoses& found);
 

@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "labs/grader/diagnoses/failures.h"
-#include "protocol/api/11_join_group.h"
 #include "protocol/api/22_init_producer_id.h"
 
 namespace kraftlab::diagnoses {
@@ -134,35 +133,6 @@ void explain_replication_factor(const Traffic& traffic, const Failure& failure, 
       "Each replica needs a broker, and the cluster had {}. Lower the factor, or add brokers.",
       traffic.brokers > 0 ? amount(exactly(traffic.brokers), "broker") : "fewer");
   one.is_past = one.is_past || traffic.topics.contains(one.topic);
-}
-
-void explain_join(const Traffic& traffic, const Failure& failure, Diagnosis& one) {
-  const auto request = request_in<kafka::JoinGroupRequest>(traffic.exchange(failure.last()));
-  if (request && failure.status.error == ErrorCode::InvalidSessionTimeout) {
-    one.text += sentence(" It asked for {} ms.", exactly(request->session_timeout_ms));
-    one.remedy = Remedy::SessionTimeout;
-  } else if (request && failure.status.error == ErrorCode::InconsistentGroupProtocol) {
-    std::vector<std::string> offered;
-    for (const auto& protocol : request->protocols) {
-      offered.push_back(protocol.name);
-    }
-    one.text += sentence(" It offered {}.", list_of(offered));
-    one.remedy = Remedy::SameAssignor;
-    for (const auto& [id, member] : all_at(traffic.groups, one.group)) {
-      const auto other = member.assignor.empty()
-                             ? std::nullopt
-                             : request_in<kafka::JoinGroupRequest>(traffic.exchange(member.join));
-      if (other && (!member.left || member.left->frame > failure.last().frame)) {
-        one.text += sentence(" Client {} uses {}.", in_backticks(member.join.client_id),
-                             in_backticks(member.assignor));
-        if (other->protocol_type != request->protocol_type ||
-            member.assignor == "RoundRobinAssigner" || member.assignor == "stream") {
-          one.remedy = Remedy::OwnGroup;
-        }
-        break;
-      }
-    }
-  }
 }
 
 // Either another producer has taken over the transactional id, or the transaction has timed out.
@@ -299,8 +269,9 @@ void explain_failure(const Traffic& traffic, const Failure& failure, Diagnosis& 
     explain_write(traffic, failure, one);
   } else if (one.code == "replication-factor") {
     explain_replication_factor(traffic, failure, one);
-  } else if (one.code == "join-rejected") {
-    explain_join(traffic, failure, one);
+  } else if (one.code == "join-rejected" ||
+             (one.code == "commit-rejected" && error == ErrorCode::GroupIdNotFound)) {
+    explain_group_refusal(traffic, failure, one);
   } else if (one.code == "member-fenced") {
     one.remedy = Remedy::OwnInstanceId;
   } else if (one.code == "commit-rejected" && error == ErrorCode::UnknownMemberId &&

@@ -12,6 +12,8 @@ using enum Severity;
 constexpr std::optional<ApiKey> any_api;
 constexpr std::string_view denied =
     "The ACLs do not allow it for this user. `kafka-acls.sh --list` shows them.";
+constexpr std::string_view other_group_type =
+    "The ID belongs to a group of another type. Choose another group ID.";
 
 // The first row that fits applies.
 constexpr ErrorInfo error_rows[] = {
@@ -82,8 +84,8 @@ constexpr ErrorInfo error_rows[] = {
     {FencedMemberEpoch, any_api, Routine, "persistent-error", "groups.md"},
     {StaleMemberEpoch, any_api, Routine, "persistent-error", "groups.md"},
     {InconsistentGroupProtocol, any_api, Fatal, "join-rejected", "rebalance.md",
-     "All members of a group must have an assignor in common, and this client has none in common "
-     "with the others."},
+     "The ID belongs to a group of another type, or this client has no assignor in common with the "
+     "group's members."},
     {InvalidSessionTimeout, any_api, Fatal, "join-rejected", "rebalance.md",
      "The session timeout must be between the broker's `group.min.session.timeout.ms` and "
      "`group.max.session.timeout.ms`, which are 6 seconds and 30 minutes by default."},
@@ -109,7 +111,14 @@ constexpr ErrorInfo error_rows[] = {
     {GroupSubscribedToTopic, any_api, Fatal, "request-rejected", "consumer_group.md",
      "The group's members still subscribe to this topic. Stop them first."},
     {GroupIdNotFound, ApiKey::ConsumerGroupHeartbeat, Fatal, "join-rejected", "groups.md",
-     "The ID belongs to a group of another type. Choose another group ID."},
+     other_group_type},
+    {GroupIdNotFound, ApiKey::ShareGroupHeartbeat, Fatal, "join-rejected", "groups.md",
+     other_group_type},
+    {GroupIdNotFound, ApiKey::StreamsGroupHeartbeat, Fatal, "join-rejected", "groups.md",
+     other_group_type},
+    {GroupIdNotFound, ApiKey::OffsetCommit, Fatal, "commit-rejected", "groups.md",
+     "The group no longer exists, or the ID belongs to a share group, which has no committed "
+     "offsets."},
     {GroupIdNotFound, any_api, Routine, "persistent-error", "consumer_group.md"},
     {ProducerFenced, any_api, Fatal, "producer-fenced", "transactions.md",
      "The transactional ID has a newer epoch than this producer, which cannot continue."},

@@ -25,5 +25,7 @@ std::vector<Failure> failures_in(const Traffic& traffic);
 // Looks for the failure's cause in the other requests, and writes it into `one`, which arrives with
 // the general text of the error table. It is defined in error_causes.cc.
 void explain_failure(const Traffic& traffic, const Failure& failure, Diagnosis& one);
+// Does the same for a group that has refused a client. It is defined in group_refusals.cc.
+void explain_group_refusal(const Traffic& traffic, const Failure& failure, Diagnosis& one);
 
 }  // namespace kraftlab::diagnoses

@@ -25,6 +25,23 @@ struct TopicUse {
 };
 using TopicUses = std::map<std::string, TopicUse>;
 
+void note_subscribers(const Traffic& traffic, const std::map<std::string, Members>& groups,
+                      TopicUses& uses) {
+  for (const auto& [group, members] : groups) {
+    for (const auto& [id, member] : members) {
+      for (const std::string& topic : member.topics) {
+        TopicUse& use = uses[topic];
+        use.subscriber = &member;
+        // In a consumer group or a share group, the coordinator may be the only one to look for the
+        // topic.
+        if (use.miss == nullptr && member.partitions == 0 && !traffic.topics.contains(topic)) {
+          use.miss = &member.heard;
+        }
+      }
+    }
+  }
+}
+
 TopicUses topic_uses(const Traffic& traffic) {
   using enum kafka::ErrorCode;
   TopicUses uses;
@@ -42,18 +59,17 @@ TopicUses topic_uses(const Traffic& traffic) {
     use.fetch = &fetch;
     use.has_delivery = use.has_delivery || fetch.is_delivery();
   }
-  for (const auto& [group, members] : traffic.groups) {
-    for (const auto& [id, member] : members) {
-      for (const std::string& topic : member.topics) {
-        TopicUse& use = uses[topic];
-        use.subscriber = &member;
-        // In the consumer protocol, only the coordinator looks for the topic.
-        if (use.miss == nullptr && member.partitions == 0 && !traffic.topics.contains(topic)) {
-          use.miss = &member.heard;
-        }
+  for (const auto& [key, partitions] : traffic.share_readings) {
+    TopicUse& use = uses[key.second];
+    for (const auto& [partition, reading] : partitions) {
+      if (use.fetch == nullptr || use.fetch->frame < reading.last.frame) {
+        use.fetch = &reading.last;
       }
+      use.has_delivery = use.has_delivery || reading.may_have_acquired;
     }
   }
+  note_subscribers(traffic, traffic.groups, uses);
+  note_subscribers(traffic, traffic.share_groups, uses);
   return uses;
 }
 
@@ -122,10 +138,12 @@ bool has_corrected_name(const Traffic& traffic, const Fact& last, const TopicUse
 }
 
 bool has_other_subscription(const Traffic& traffic, const Diagnosis& one) {
-  return std::ranges::any_of(all_at(traffic.groups, one.group), [&](const auto& member) {
+  const auto is_other = [&](const auto& member) {
     return member.second.join.frame > one.proof.back().frame &&
            std::ranges::count(member.second.topics, one.topic) == 0;
-  });
+  };
+  return std::ranges::any_of(all_at(traffic.groups, one.group), is_other) ||
+         std::ranges::any_of(all_at(traffic.share_groups, one.group), is_other);
 }
 
 bool is_known_topic(const Traffic& traffic, const std::string& topic, const TopicUse& use) {

@@ -79,9 +79,11 @@ Traffic::Traffic(Recording source, History history)
       break;
     }
   }
-  for (const Exchange& one : model.exchanges) {
-    if (one.header.api_key == std::to_underlying(kafka::ApiKey::ShareGroupHeartbeat)) {
-      share_groups.insert(subject_of(one.header, one.request).group);
+  share_groups = share_members_of(model);
+  share_readings = share_readings_of(model);
+  for (const Join& join : joins_of(model)) {
+    if (join.error == 0) {
+      joins[join.group].push_back(join);
     }
   }
   read_states(*this);

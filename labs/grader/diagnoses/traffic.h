@@ -17,6 +17,7 @@
 #include "labs/grader/model/clients/batch_view.h"
 #include "labs/grader/model/clients/member_view.h"
 #include "labs/grader/model/clients/reading_view.h"
+#include "labs/grader/model/clients/share_reading_view.h"
 #include "labs/grader/model/clients/topic_view.h"
 #include "protocol/api/01_fetch.h"
 
@@ -126,7 +127,10 @@ struct Traffic {
   std::map<std::pair<std::string, Place>, std::vector<const Commit*>> commits;
   std::map<Place, PartitionState> partition_states;
   std::map<std::string, Members> groups;
-  std::set<std::string> share_groups;
+  std::map<std::string, Members> share_groups;
+  ShareReadings share_readings;
+  std::map<std::string, std::vector<Join>>
+      joins;  // The successful joins of each group of any type.
   std::map<std::string, int64_t> deleted_groups_us;
   std::map<int, std::map<int64_t, kafka::evidence::QuorumState>> quorums;  // by node and time
 

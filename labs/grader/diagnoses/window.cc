@@ -46,7 +46,8 @@ size_t kind_of(const std::vector<Entry>& entries) {
     const kafka::RequestHeader& header = request->header;
     const std::string whole = kafka::evidence::fill_holes(*response);
     // Only some of these heartbeats have a subscription or an assignment, which makes them longer.
-    if (header.api_key == std::to_underlying(kafka::ApiKey::ConsumerGroupHeartbeat)) {
+    if (header.api_key == std::to_underlying(kafka::ApiKey::ConsumerGroupHeartbeat) ||
+        header.api_key == std::to_underlying(kafka::ApiKey::ShareGroupHeartbeat)) {
       kind += std::to_string(first.frame.size() + whole.size());
     }
     const auto frame = kafka::decode_response_frame(

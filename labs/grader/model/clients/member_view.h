@@ -1,4 +1,4 @@
-// What each member of a classic group or a consumer group has asked for, and was told.
+// What each member of a classic group, a consumer group or a share group has asked for, and was told.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,7 @@ namespace kraftlab {
 struct Member {
   Join join;   // The member's latest join.
   Fact heard;  // The member's latest request.
+  int64_t first_join_us = INT64_MAX;
   std::vector<std::string> topics;
   // The pattern to which the member subscribed. Only the consumer protocol sends a pattern.
   std::string pattern;
@@ -54,7 +55,12 @@ using Members = std::map<std::string, Member>;  // by member id
 // Returns the join that ended the group's latest rebalance.
 const Join& latest_rebalance(const Members& members);
 
-std::map<std::string, Members> members_of(const Model& model);  // by group
+// Returns the members of each classic group and consumer group. A group in `until_us` is returned as
+// it was just before its time.
+std::map<std::string, Members> members_of(const Model& model,
+                                          const std::map<std::string, int64_t>& until_us = {});
+// Returns the members of each share group, with their joins, subscriptions and assignments.
+std::map<std::string, Members> share_members_of(const Model& model);
 
 // Returns when each group was last deleted. The time is 0 if every attempt to delete the group
 // failed.
