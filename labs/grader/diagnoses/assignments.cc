@@ -3,78 +3,26 @@
 #include <algorithm>
 
 #include "labs/grader/diagnoses/catalog.h"
+#include "labs/grader/diagnoses/stable_groups.h"
 
 namespace kraftlab::diagnoses {
 namespace {
 
-struct StableGroup {
-  std::string name;
-  std::vector<const Member*> members;
-  std::set<std::string> topics;
-  std::set<Place> owned;
-  int64_t partitions = 0;      // The number of partitions of all `topics`.
-  int64_t age_us = INT64_MAX;  // How long ago the group's assignment last changed.
-};
-
-// Returns nothing while the group rebalances, or if one of its members is not known or not connected.
-std::optional<StableGroup> stable_group(const Traffic& traffic, const Members& members) {
-  const Join& rebalance = latest_rebalance(members);
-  StableGroup group{.name = rebalance.group};
-  size_t size = 0;
-  for (const auto& [id, member] : members) {
-    const bool is_open = traffic.is_open(member.heard);
-    if (is_open && !member.has_left() && !member.evicted &&
-        (member.is_joining() || member.join.frame == 0)) {
-      return std::nullopt;
-    }
-    if (member.is_classic() && member.join.generation == rebalance.generation) {
-      size = std::max(size, member.join.members);
-    } else if (!member.is_classic() && (member.has_left() || !is_open)) {
-      // The partitions of a member that has left or disconnected may still be moving.
-      group.age_us = std::min(
-          group.age_us,
-          traffic.age_us(member.heard) -
-              (member.has_left() ? 0 : int64_t{session_timeout_of(traffic.model.run)} * 1000));
-    }
-    if (member.is_current(rebalance) && is_open && member.assigned_us >= member.join.handled_us) {
-      group.members.push_back(&member);
-      group.topics.insert(member.topics.begin(), member.topics.end());
-      group.owned.insert(member.assignment.begin(), member.assignment.end());
-      group.age_us = std::min(group.age_us, traffic.recording.to_us - member.assigned_us);
-    }
-  }
-  for (const std::string& topic : group.topics) {
-    group.partitions += traffic.partition_count(topic);
-  }
-  const bool is_complete =
-      rebalance.protocol != GroupProtocol::Classic || group.members.size() == size;
-  return !group.members.empty() && is_complete ? std::optional(group) : std::nullopt;
-}
-
 // Some protocols move a partition in two steps, between which it has no owner.
 bool has_settled(const StableGroup& group) {
-  const Member& member = *group.members[0];
+  const Member& member = group.members[0];
   const bool is_eager = member.assignor == "range" || member.assignor == "roundrobin" ||
                         member.assignor == "RoundRobinAssigner";
   return is_eager || group.age_us > 15 * second_us;
 }
 
-std::optional<Place> unowned_partition(const Traffic& traffic, const StableGroup& group) {
-  for (const std::string& topic : group.topics) {
-    for (int32_t partition = 0; has_settled(group) && partition < traffic.partition_count(topic);
-         ++partition) {
-      if (!group.owned.contains({topic, partition})) {
-        return Place(topic, partition);
-      }
-    }
-  }
-  return std::nullopt;
+std::optional<Place> unowned_partition(const StableGroup& group) {
+  return has_settled(group) && !group.unowned.empty() ? std::optional(group.unowned[0])
+                                                      : std::nullopt;
 }
 
 std::optional<Diagnosis> idle_member(const Traffic& traffic, const StableGroup& group) {
-  const auto is_idle = [](const Member* one) {
-    return one->partitions == 0 && !one->topics.empty();
-  };
+  const auto is_idle = [](const Member& one) { return one.partitions == 0 && !one.topics.empty(); };
   const auto idle = std::ranges::find_if(group.members, is_idle);
   const int64_t count = std::ssize(group.members);
   const int64_t idle_count = std::ranges::count_if(group.members, is_idle);
@@ -83,7 +31,7 @@ std::optional<Diagnosis> idle_member(const Traffic& traffic, const StableGroup& 
       (is_uneven && !has_settled(group))) {
     return std::nullopt;
   }
-  const Member& member = **idle;
+  const Member& member = *idle;
   Diagnosis one =
       Diagnosis("idle-member", info, "consumer_group.md", {member.join}, member.topics[0])
           .titled("Group {} has {} without a partition.", in_backticks(group.name),
@@ -112,21 +60,22 @@ std::optional<Diagnosis> idle_member(const Traffic& traffic, const StableGroup& 
   return one;
 }
 
-std::optional<Diagnosis> different_subscriptions(const Traffic& traffic, const StableGroup& group) {
-  const Member& first = *group.members[0];
-  for (const Member* other : group.members) {
+std::optional<Diagnosis> different_subscriptions(const Traffic& /*traffic*/,
+                                                 const StableGroup& group) {
+  const Member& first = group.members[0];
+  for (const Member& other : group.members) {
     // A pattern of the consumer protocol names no topics.
-    if (!first.topics.empty() && !other->topics.empty() &&
-        !std::ranges::is_permutation(first.topics, other->topics)) {
-      const auto unowned = unowned_partition(traffic, group);
+    if (!first.topics.empty() && !other.topics.empty() &&
+        !std::ranges::is_permutation(first.topics, other.topics)) {
+      const auto unowned = unowned_partition(group);
       return Diagnosis("different-subscriptions", unowned.has_value(), "consumer_group.md",
-                       {first.join, other->join})
+                       {first.join, other.join})
           .titled("The members of group {} subscribe to different topics.",
                   in_backticks(group.name))
           .saying(
               "Client {} subscribes to {}, and client {} to {}. {}",
               in_backticks(first.join.client_id), list_of(first.topics),
-              in_backticks(other->join.client_id), list_of(other->topics),
+              in_backticks(other.join.client_id), list_of(other.topics),
               unowned
                   ? sentence(
                         "The assignor gave partition {} of {} to no member, so nobody reads it.",
@@ -139,18 +88,18 @@ std::optional<Diagnosis> different_subscriptions(const Traffic& traffic, const S
 }
 
 std::optional<Diagnosis> unassigned_partition(const Traffic& traffic, const StableGroup& group) {
-  const auto unowned = unowned_partition(traffic, group);
+  const auto unowned = unowned_partition(group);
   if (!unowned || group.age_us < 3 * second_us) {
     return std::nullopt;
   }
   const bool has_waiting_records =
       std::ranges::any_of(all_at(traffic.writes, unowned->first), [&](const Write& write) {
         return write.took_effect() && !group.owned.contains({write.topic, write.partition}) &&
-               traffic.age_us(write) > 5 * second_us;
+               group.time_us - write.arrived_us > 5 * second_us;
       });
-  const bool is_new = has_new_partitions(traffic, unowned->first, group.members[0]->join);
+  const bool is_new = has_new_partitions(traffic, unowned->first, group.members[0].join);
   return Diagnosis("unassigned-partition", has_waiting_records, "rebalance.md",
-                   {group.members[0]->join}, unowned->first)
+                   {group.members[0].join}, unowned->first)
       .titled("No member of group {} reads partition {} of {}.", in_backticks(group.name),
               exactly(unowned->second), in_backticks(unowned->first))
       .saying("{}", is_new ? "Partitions were added since the last rebalance. Restart a member to "
@@ -168,14 +117,14 @@ std::string job_named(const std::string& client_id) {
 }
 
 std::optional<Diagnosis> shared_group(const Traffic& /*traffic*/, const StableGroup& group) {
-  const Member& first = *group.members[0];
-  for (const Member* other : group.members) {
+  const Member& first = group.members[0];
+  for (const Member& other : group.members) {
     const std::set jobs = {std::string(), job_named(first.join.client_id),
-                           job_named(other->join.client_id)};
-    if (first.partitions > 0 && other->partitions > 0 && jobs.size() == 3) {
-      return Diagnosis("shared-group", info, "consumer_group.md", {first.join, other->join})
+                           job_named(other.join.client_id)};
+    if (first.partitions > 0 && other.partitions > 0 && jobs.size() == 3) {
+      return Diagnosis("shared-group", info, "consumer_group.md", {first.join, other.join})
           .titled("The clients {} share group {}.",
-                  list_of({first.join.client_id, other->join.client_id}), in_backticks(group.name))
+                  list_of({first.join.client_id, other.join.client_id}), in_backticks(group.name))
           .saying("They divide the partitions, so each gets only a part of the records.")
           .with(Remedy::OwnGroup);
     }
@@ -185,23 +134,23 @@ std::optional<Diagnosis> shared_group(const Traffic& /*traffic*/, const StableGr
 
 std::optional<Diagnosis> not_fetching(const Traffic& traffic, const StableGroup& group) {
   constexpr int64_t patience_s = 10;
-  const int64_t since_us = traffic.recording.to_us - patience_s * second_us;
+  const int64_t since_us = group.time_us - patience_s * second_us;
   const auto has_advanced = [&](const Place& place) {
     const std::pair key(group.name, place);
     const auto& commits = all_at(traffic.commits, key);
     return !commits.empty() && commits.back()->arrived_us > since_us &&
            (commits.size() == 1 || commits[commits.size() - 2]->offset != commits.back()->offset);
   };
-  for (const Member* member : group.members) {
+  for (const Member& member : group.members) {
     // A member that works through its buffer needs no more records yet.
-    if (member->assigned_us > since_us || traffic.recording.from_us > since_us ||
-        member->heard.arrived_us < since_us ||
-        std::ranges::any_of(member->assignment, has_advanced)) {
+    if (member.assigned_us > since_us || traffic.recording.from_us > since_us ||
+        member.heard.arrived_us < since_us ||
+        std::ranges::any_of(member.assignment, has_advanced)) {
       continue;
     }
     std::map<Place, const Fetch*> latest;
     for (const Fetch& fetch : traffic.model.fetches) {
-      if (fetch.client_id == member->join.client_id) {
+      if (fetch.client_id == member.join.client_id) {
         latest[{fetch.topic, fetch.partition}] = &fetch;
       }
     }
@@ -210,12 +159,12 @@ std::optional<Diagnosis> not_fetching(const Traffic& traffic, const StableGroup&
       positions[place] =
           traffic.last_asked_us(*one) > since_us ? INT64_MAX : std::max(one->offset, one->next);
     }
-    for (const std::string& topic : member->topics) {
+    for (const std::string& topic : member.topics) {
       for (const Write& write : all_at(traffic.writes, topic)) {
         const Place place(topic, write.partition);
         if (write.arrived_us < since_us && write.transactional_id.empty() &&
-            write.offset >= all_at(positions, place) && member->assignment.contains(place)) {
-          return Diagnosis("not-fetching", info, "consumer.md", {write, member->join}, topic)
+            write.offset >= all_at(positions, place) && member.assignment.contains(place)) {
+          return Diagnosis("not-fetching", info, "consumer.md", {write, member.join}, topic)
               .titled("A member of group {} owns partition {} of {}, but does not fetch it.",
                       in_backticks(group.name), exactly(write.partition), in_backticks(topic))
               .saying("Offset {} has waited for over {} s.", exactly(write.offset),
@@ -230,12 +179,11 @@ std::optional<Diagnosis> not_fetching(const Traffic& traffic, const StableGroup&
 }  // namespace
 
 void diagnose_assignments(const Traffic& traffic, Diagnoses& found) {
-  for (const auto& [name, members] : traffic.groups) {
-    const auto group = stable_group(traffic, members);
+  for (const StableGroup& group : stable_groups(traffic)) {
     for (const auto find :
          {idle_member, different_subscriptions, unassigned_partition, shared_group, not_fetching}) {
-      if (auto one = group ? find(traffic, *group) : std::nullopt) {
-        one->group = name;
+      if (auto one = find(traffic, group)) {
+        one->group = group.name;
         found.push_back(std::move(*one));
       }
     }
