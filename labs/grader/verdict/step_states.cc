@@ -92,6 +92,7 @@ std::vector<StepState> states_after(const std::vector<LabStep>& steps, const Ver
   const auto undoes = [&](const std::string& id) { return results[id].undoes_step; };
   const Finding* failed = verdict.decisive();
   states.resize(steps.size());
+  bool follows_new_tick = false;
   for (size_t at = 0; at < steps.size(); ++at) {
     const std::vector<std::string>& checks = steps[at].checks;
     const bool needs_pass = at + 1 == steps.size() || checks.empty();
@@ -100,9 +101,12 @@ std::vector<StepState> states_after(const std::vector<LabStep>& steps, const Ver
         (failed != nullptr && undoes(failed->rule) && step_of_check(steps, failed->rule) == at);
     if (verdict.outcome == Outcome::Pass ||
         (!needs_pass && !is_undone && std::ranges::all_of(checks, is_met))) {
+      follows_new_tick = follows_new_tick || states[at] != StepState::Done;
       states[at] = StepState::Done;
-    } else if (is_undone && states[at] == StepState::Done) {
+    } else if (states[at] == StepState::Done && is_undone) {
       states[at] = StepState::Broken;
+    } else if (states[at] == StepState::Done && follows_new_tick) {
+      states[at] = StepState::Todo;
     }
   }
   return states;

@@ -34,7 +34,7 @@ std::map<std::string, CheckResult> check_results(const std::vector<LabStep>& ste
 size_t step_of_check(const std::vector<LabStep>& steps, const std::string& id);
 
 // Returns `states` as updated by the verdict. A step whose checks the run did not reach stays as it
-// was.
+// was, unless the run completes an earlier step: that step's fix may have changed the later work.
 std::vector<StepState> states_after(const std::vector<LabStep>& steps, const Verdict& verdict,
                                     std::vector<StepState> states);
 
