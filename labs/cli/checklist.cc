@@ -36,7 +36,7 @@ std::string run_for_question(const Checklist& list, const LabQuestion& question,
                              const Progress& progress, const std::string& lab) {
   std::string verdict;
   for (int step = 1; step <= std::min<int64_t>(question.step, std::ssize(list.steps)); ++step) {
-    if (question.is_prediction || !list.steps[step - 1].verdict.empty()) {
+    if (question.kind != QuestionKind::Explain || !list.steps[step - 1].verdict.empty()) {
       verdict = list.steps[step - 1].verdict;
     }
   }
@@ -50,6 +50,14 @@ std::optional<size_t> choice_named(const LabQuestion& question, const std::strin
     }
   }
   return std::nullopt;
+}
+
+// Returns whether the learner has reached the question.
+bool is_question_due(const Checklist& list, const LabQuestion& question, bool is_done) {
+  if (is_done || question.kind == QuestionKind::Look) {
+    return is_done;
+  }
+  return question.step <= list.next_graded - (question.is_prediction() ? 0 : 1);
 }
 
 Result<> add_questions(const Places& places, const LabFiles& lab, const Progress& progress,
@@ -67,16 +75,20 @@ Result<> add_questions(const Places& places, const LabFiles& lab, const Progress
   auto answers = progress.answers(lab.id);
   for (const LabQuestion& question : questions) {
     const auto chosen = choice_named(question, answers[question.id]);
-    if (question.is_retired && !chosen) {
+    const bool is_done = list.is_done(question.step) || progress.passed(lab.id);
+    const bool is_broken = question.step <= std::ssize(list.states) &&
+                           list.states[question.step - 1] == StepState::Broken;
+    // A prediction that the learner has skipped is dropped once a run has shown its answer.
+    const bool is_missed = question.is_prediction() && (is_done || is_broken);
+    if (!chosen && (question.is_retired || is_missed)) {
       continue;
     }
     ++list.question_count;
-    const bool is_done = list.is_done(question.step) || progress.passed(lab.id);
-    if (!is_done && question.step > list.next_graded - (question.is_prediction ? 0 : 1)) {
+    if (!is_question_due(list, question, is_done)) {
       continue;
     }
     AskedQuestion asked{question};
-    asked.is_decided = is_done || !question.is_prediction;
+    asked.is_decided = is_done || !question.is_prediction();
     asked.chosen = chosen;
     const std::string run = run_for_question(list, question, progress, lab.id);
     if (std::error_code deleted; asked.is_decided && exists(places.runs() / run, deleted)) {
@@ -88,6 +100,13 @@ Result<> add_questions(const Places& places, const LabFiles& lab, const Progress
 }
 
 }  // namespace
+
+bool Checklist::awaits_look(int step) const {
+  return step == done && done < std::ssize(steps) &&
+         std::ranges::any_of(questions, [&](const AskedQuestion& question) {
+           return question.step == step && question.kind == QuestionKind::Look && !question.chosen;
+         });
+}
 
 Checklist checklist_of(const Places& places, const LabFiles& lab) {
   const auto steps = load_steps(lab);

@@ -41,6 +41,9 @@ struct Checklist {
   [[nodiscard]] bool is_done(int step) const {
     return step <= std::ssize(states) && states[step - 1] == StepState::Done;
   }
+  // Whether the step's checks are met, but it still waits for the answer to a question about its
+  // run. Only the last such step waits, so that a skipped question never holds up the learner.
+  [[nodiscard]] bool awaits_look(int step) const;
 };
 
 Checklist checklist_of(const Places& places, const LabFiles& lab);

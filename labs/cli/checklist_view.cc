@@ -27,9 +27,9 @@ namespace {
 namespace fs = std::filesystem;
 
 // The file with the latest grade's checks is one JSON object of strings: "ID" has a check's state,
-// "ID LANGUAGE" its facts, "failed" the deciding rule, "ending" how the program ended, and
-// "wrong_answers" names with blanks between them. Only kept_checks() and keep_checks() know these
-// keys.
+// "ID LANGUAGE" its facts, "failed" the deciding rule, "ending" how the program ended,
+// "own_error" whether it failed by itself, and "wrong_answers" names with blanks between them. Only
+// kept_checks() and keep_checks() know these keys.
 fs::path kept_checks_file(const Places& places, const LabFiles& lab) {
   return places.state / "checks" / (lab.id + ".json");
 }
@@ -43,6 +43,7 @@ struct KeptCheck {
 struct KeptChecks {
   std::string failed_rule;
   bool has_crashed = false;
+  bool has_own_error = false;  // It crashed, did not compile, or printed an error of its own.
   std::vector<std::string> wrong_answers;
   std::map<std::string, KeptCheck> by_id = {};
 
@@ -59,6 +60,7 @@ KeptChecks kept_checks(const Places& places, const LabFiles& lab) {
   };
   KeptChecks kept{.failed_rule = text("failed"),
                   .has_crashed = text("ending") == name(Ending::Crashed),
+                  .has_own_error = text("own_error") == "yes",
                   .wrong_answers = split_at(' ', text("wrong_answers"))};
   std::erase(kept.wrong_answers, "");
   for (const auto& entry : file.items()) {
@@ -119,6 +121,9 @@ void print_check(const ShownCheck& check, size_t indent) {
 
 // Returns the step's sign in the checklist, and its terminal style (an SGR parameter).
 std::pair<const char*, const char*> look_of_step(const Checklist& list, int at) {
+  if (list.awaits_look(at + 1)) {
+    return {"?", "1"};
+  }
   if (list.is_done(at + 1)) {
     return {"✓", "32"};
   }
@@ -200,6 +205,7 @@ bool keep_checks(const Places& places, const LabFiles& lab, const Checklist& lis
   nlohmann::json kept = {
       {"failed", failed != nullptr ? failed->rule : ""},
       {"ending", name(verdict.ending)},
+      {"own_error", verdict.crashed() || verdict.is_own_error ? "yes" : "no"},
       {"wrong_answers", fmt::format("{}", fmt::join(only_wrong_answers(verdict), " "))}};
   const auto results = check_results(list.steps, verdict);
   std::vector<std::string> languages = translated_languages();
@@ -238,7 +244,8 @@ void print_checklist(const Places& places, const LabFiles& lab, const Checklist&
     const std::string head = fmt::format("{} {}. ", sign, at + 1);
     const size_t indent = columns_in(head);
     const NumberedItem& item = list.texts[at];
-    const bool is_about_this_run = at + 1 == list.done && list.steps[at].reviews_run;
+    const bool is_about_this_run =
+        list.awaits_look(at + 1) || (at + 1 == list.done && list.steps[at].reviews_run);
     const bool is_next = at >= list.done && at < list.next_graded;
     const bool is_whole = is_about_this_run || is_next;
     std::string text = is_whole || item.title.empty() ? item.text : item.title;
@@ -288,11 +295,13 @@ nlohmann::json checklist_json(const Places& places, const LabFiles& lab, const C
     }
     checklist.push_back({{"state", name(list.states[at])},
                          {"checks", checks},
+                         {"needs_edit", list.steps[at].needs_edit},
                          {"title", item.title},
                          {"example", item.example},
                          {"example_language", item.language}});
   }
   const Progress progress = progress_of(places);
+  const KeptChecks kept = kept_checks(places, lab);
   return {{"steps", texts},
           {"checklist", checklist},
           {"steps_done", list.done},
@@ -302,7 +311,8 @@ nlohmann::json checklist_json(const Places& places, const LabFiles& lab, const C
           {"step_runs", steps_by_run(list, progress, lab.id)},
           {"lesson_run", progress.lesson_run(lab.id)},
           {"todo", place_of_todo(list, places.work() / lab.work_name())},
-          {"wrong_answers", kept_checks(places, lab).wrong_answers}};
+          {"has_own_error", kept.has_own_error},
+          {"wrong_answers", kept.wrong_answers}};
 }
 
 }  // namespace kraftlab

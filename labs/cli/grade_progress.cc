@@ -12,6 +12,7 @@
 #include "labs/grader/verdict/step_checks.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/learner_file.h"
+#include "labs/local/os/text_columns.h"
 #include "labs/local/services/service_command.h"
 
 namespace kraftlab {
@@ -100,7 +101,11 @@ void print_checklist_with_legend(const Places& places, const LabFiles& lab, cons
   const auto open = std::ranges::find_if(list.questions, [&](const AskedQuestion& question) {
     return list.is_done(question.step) && !question.chosen;
   });
-  if (open != list.questions.end()) {
+  if (list.awaits_look(list.done)) {
+    const Message invitation =
+        msg("To finish step {}, answer its question about your run: ./lab quiz {}", list.done, lab.id);
+    fmt::print("{}\n", styled("1", folded(words(invitation), columns_of_output(), 0)));
+  } else if (open != list.questions.end()) {
     fmt::print("{}\n",
                styled("2", words(msg("(Step {} has an unanswered question.)", open->step))));
   }
@@ -150,8 +155,11 @@ void show_verdict_with_steps(const Places& places, const LabFiles& lab, const Ch
   const Checklist list = checklist_of(places, lab);
   const Translation words = translation_of(places, &lab);
   const int completed = completed_step(before.states, list.states);
-  const bool has_next_task = verdict.outcome == Outcome::Fail && completed > 0;
-  if (has_next_task) {
+  const bool has_next_task = verdict.outcome == Outcome::Fail && completed > 0 &&
+                             !verdict.crashed() && !verdict.is_own_error;
+  if (has_next_task && list.awaits_look(completed)) {
+    fmt::print("{}\n\n", styled("1", words(msg("Step {}: look at your run", completed))));
+  } else if (has_next_task) {
     fmt::print("{}\n\n", styled("1;32", words(msg("Step {} is done", completed))));
   } else if (const int step = last_step_to_become(StepState::Broken, before.states, list.states)) {
     fmt::print("{}\n\n", styled("1;31", words(msg("Step {} no longer works", step))));
@@ -167,7 +175,7 @@ void show_verdict_with_steps(const Places& places, const LabFiles& lab, const Ch
   }
   verdict = with_lesson_hidden(places, verdict);
   more.push_back({msg("think"), quiz_invitation(list, lab.id)});
-  if (has_next_task && !verdict.crashed() && !verdict.is_own_error) {
+  if (has_next_task) {
     show_verdict_as_task(verdict, words, more);
   } else {
     show_verdict(places, verdict, false, more);

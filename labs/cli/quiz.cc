@@ -24,11 +24,17 @@ Message result_of_answer(const AskedQuestion& question) {
   if (!question.is_revealed()) {
     return msg("Your prediction is noted. The run will show the answer.");
   }
-  if (question.is_prediction) {
+  if (question.is_prediction()) {
     return question.is_wrong() ? msg("Your prediction was not correct.")
                                : msg("Your prediction was correct.");
   }
   return question.is_wrong() ? msg("That is not correct.") : msg("That is correct.");
+}
+
+void print_replay_command(const AskedQuestion& question) {
+  fmt::print(
+      "  {}{}\n", adapted("./lab replay {}", question.run),
+      question.rows.empty() ? "" : fmt::format(" --rows \"{}\"", in_double_quotes(question.rows)));
 }
 
 void explain_answer(const AskedQuestion& question, const Translation& words) {
@@ -41,8 +47,7 @@ void explain_answer(const AskedQuestion& question, const Translation& words) {
     }
   }
   if (!question.run.empty() && !question.rows.empty()) {
-    fmt::print("  {} --rows \"{}\"\n", adapted("./lab replay {}", question.run),
-               in_double_quotes(question.rows));
+    print_replay_command(question);
   }
   fmt::print("\n");
 }
@@ -50,8 +55,12 @@ void explain_answer(const AskedQuestion& question, const Translation& words) {
 // Asks the question, and returns the index of the choice. Returns nothing if the learner skips it,
 // or the input ends.
 std::optional<size_t> ask_for_choice(const AskedQuestion& question, const Translation& words) {
-  const Message kind = question.is_prediction ? msg("What do you predict?") : msg("Question");
+  const Message kind = question.is_prediction() ? msg("What do you predict?") : msg("Question");
   fmt::print("{}\n", styled("1", words(msg("Step {} · {}", question.step, kind))));
+  if (question.kind == QuestionKind::Look && !question.run.empty()) {
+    print_hanging("", words(msg("This command shows the run that the question is about:")));
+    print_replay_command(question);
+  }
   print_hanging("", question.text);
   int count = 0;
   for (const QuestionChoice& choice : question.choices) {
@@ -72,12 +81,17 @@ std::optional<size_t> ask_for_choice(const AskedQuestion& question, const Transl
   }
 }
 
+// A prediction is not repeated, because its run has shown the answer.
+bool may_repeat(const AskedQuestion& question) {
+  return question.is_wrong() && !question.is_prediction();
+}
+
 void print_quiz_summary(const Checklist& list, const std::string& lab, const Translation& words) {
   int answered = 0;
   bool has_wrong = false;
   for (const AskedQuestion& question : list.questions) {
     answered += question.chosen ? 1 : 0;
-    has_wrong = has_wrong || question.is_wrong();
+    has_wrong = has_wrong || may_repeat(question);
   }
   print_hanging("", words(msg("Questions answered: {} of {}.", answered, list.question_count)));
   if (has_wrong) {
@@ -114,7 +128,7 @@ int run_quiz(const Places& places, const std::string& wanted, bool json) {
   bool has_answered = false;
   for (const bool repeats : {false, true}) {
     for (AskedQuestion& question : list.questions) {
-      const bool is_asked = repeats ? question.is_wrong() : !question.chosen;
+      const bool is_asked = repeats ? may_repeat(question) : !question.chosen;
       if (const auto chosen = is_asked ? ask_for_choice(question, words) : std::nullopt) {
         if (!progress_of(places).note_answer(lab->id, question, *chosen)) {
           return refuse(fmt::format("cannot write to {}", places.state.string()));
@@ -134,7 +148,7 @@ int run_quiz(const Places& places, const std::string& wanted, bool json) {
 
 void print_predictions(const Checklist& list, const Checklist& before, const Translation& words) {
   for (const AskedQuestion& question : list.questions) {
-    if (question.is_prediction && question.chosen && !before.is_done(question.step) &&
+    if (question.is_prediction() && question.chosen && !before.is_done(question.step) &&
         list.is_done(question.step)) {
       print_hanging("", question.text);
       explain_answer(question, words);
@@ -167,7 +181,7 @@ nlohmann::json questions_json(const Checklist& list) {
     }
     questions.push_back({{"id", question.id},
                          {"step", question.step},
-                         {"kind", question.is_prediction ? "predict" : "explain"},
+                         {"kind", name(question.kind)},
                          {"text", question.text},
                          {"choices", choices},
                          {"chosen", question.chosen ? nlohmann::json(*question.chosen) : nullptr},

@@ -9,7 +9,8 @@
 
 namespace kraftlab {
 
-// ./lab quiz: asks the open questions or, if there are none, those that were answered wrongly.
+// ./lab quiz: asks the open questions or, if there are none, those that were answered wrongly,
+// except predictions.
 int run_quiz(const Places& places, const std::string& wanted, bool json);
 
 // Compares the predictions for the steps that were not done `before` with what happened.

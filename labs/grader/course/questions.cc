@@ -4,9 +4,11 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <stdexcept>
+#include <utility>
 
 #include "broker/base/text.h"
 #include "labs/grader/course/toml_file.h"
@@ -14,6 +16,16 @@
 
 namespace kraftlab {
 namespace {
+
+std::optional<QuestionKind> question_kind_named(std::string_view word) {
+  for (const QuestionKind kind :
+       {QuestionKind::Explain, QuestionKind::Predict, QuestionKind::Look}) {
+    if (name(kind) == word) {
+      return kind;
+    }
+  }
+  return std::nullopt;
+}
 
 // One TOML table of a questions file. Its methods throw std::invalid_argument for a mistake in the
 // table.
@@ -124,13 +136,13 @@ std::vector<LabQuestion> questions_in(const QuestionTable& file, const std::stri
     const QuestionTable row = file.item("questions", i);
     row.allow_keys("id, step, kind, text, rows, choices, check");
     const std::string id = row.id();
-    const std::string kind = row.text("kind");
+    const auto kind = question_kind_named(row.text("kind"));
     const int step = row.table["step"].value_or(0);
     row.require(ids.insert(id).second, "id", "belongs to an earlier question");
-    row.require(kind == "predict" || kind == "explain", "kind", "must be one of: predict, explain");
+    row.require(kind.has_value(), "kind", "must be one of: predict, explain, look");
     row.require(step >= 1 && step <= step_count, "step",
                 fmt::format("must be the number of a step, from 1 to {}", step_count));
-    LabQuestion question{.id = id, .step = step, .is_prediction = kind == "predict"};
+    LabQuestion question{.id = id, .step = step, .kind = kind.value_or(QuestionKind::Explain)};
     question.text = row.translated("text", language);
     question.rows = row.table.contains("rows") ? row.text("rows") : "";
     question.choices = choices_in(row, language);
@@ -151,6 +163,10 @@ Result<std::vector<LabQuestion>> read_question_file(const std::string& file,
 }
 
 }  // namespace
+
+std::string_view name(QuestionKind kind) {
+  return std::array{"explain", "predict", "look"}.at(std::to_underlying(kind));
+}
 
 Result<std::vector<LabQuestion>> load_questions(const LabFiles& lab, const std::string& language,
                                                 int step_count) {
@@ -176,7 +192,7 @@ std::string stored_form_of(const LabQuestion& question) {
   }
   return nlohmann::ordered_json{{"id", question.id},
                                 {"step", question.step},
-                                {"kind", question.is_prediction ? "predict" : "explain"},
+                                {"kind", name(question.kind)},
                                 {"text", question.text},
                                 {"rows", question.rows},
                                 {"choices", choices}}
@@ -186,9 +202,10 @@ std::string stored_form_of(const LabQuestion& question) {
 std::optional<LabQuestion> stored_question(std::string_view line) {
   try {
     const auto object = nlohmann::json::parse(line);
+    const auto kind = question_kind_named(object.at("kind").get<std::string>());
     LabQuestion question{.id = object.at("id").get<std::string>(),
                          .step = object.at("step").get<int>(),
-                         .is_prediction = object.at("kind").get<std::string>() == "predict",
+                         .kind = kind.value_or(QuestionKind::Explain),
                          .is_retired = true,
                          .text = object.at("text").get<std::string>(),
                          .rows = object.at("rows").get<std::string>()};

@@ -1,6 +1,7 @@
 // A lab's questions.toml. notes/manual/writing_a_lab.md describes its keys.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -22,15 +23,24 @@ struct QuestionChoice {
   bool is_correct = false;
 };
 
+enum class QuestionKind : uint8_t {
+  Explain,  // It is asked once its step is done.
+  Predict,  // It is asked before its step's run or not at all, and explained after that run.
+  Look,     // It is about the run that met its step's checks, and its answer completes the step.
+};
+
+std::string_view name(QuestionKind kind);  // "explain", "predict", "look"
+
 struct LabQuestion {
   std::string id;
   int step = 0;
-  // A prediction is asked before its step, and explained after the step.
-  bool is_prediction = false;
+  QuestionKind kind = QuestionKind::Explain;
   bool is_retired = false;  // A retired question is shown only to learners who have answered it.
   std::string text;
   std::string rows;  // The argument for `./lab replay --rows`. It may be empty.
   std::vector<QuestionChoice> choices;
+
+  [[nodiscard]] bool is_prediction() const { return kind == QuestionKind::Predict; }
 };
 
 // Returns the questions of questions.toml in order. Those of questions_retired.toml follow: the

@@ -60,6 +60,7 @@ void add_step_of_row(const std::string& lab, const toml::table& row, std::vector
                .todo = row["todo"].value_or(std::string()),
                .verdict = row["verdict"].value_or(std::string()),
                .lesson = row["lesson"].value_or(std::string())};
+  step.needs_edit = row.contains("edits") || row.contains("as_reference");
   require_in_steps(RE2(step.todo, RE2::Quiet).ok(), row, "todo must be a regular expression");
   if (!row.contains("checks")) {
     derive_checks(lab, steps.empty() ? "" : steps.back().verdict, step);

@@ -25,6 +25,7 @@ struct LabStep {
   // Whether the step is a stage, whose checks are met only once the next step's input is due.
   bool is_stage = false;
   bool reviews_run = true;  // Whether the step's whole text is shown again once the step is done.
+  bool needs_edit = false;  // Whether steps.toml lists a change of the starter for this step.
 };
 
 // Loads the lab's steps in order. An error names the file and the line.
