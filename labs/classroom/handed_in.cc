@@ -57,6 +57,11 @@ GivenText text_given_in(const LabFiles& lab) {
   for (const fs::directory_entry& entry : sorted_entries(lab.folder / "app")) {
     text += programs_in(entry.path());
   }
+  for (const fs::directory_entry& entry : sorted_entries(lab.folder)) {
+    if (entry.path().filename().string().starts_with("comments.")) {
+      text += read_file(entry.path());  // The translations of the starters' comments.
+    }
+  }
   return GivenText(text);
 }
 

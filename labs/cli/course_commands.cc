@@ -15,6 +15,7 @@
 #include "labs/cli/work_texts.h"
 #include "labs/grader/course/chapters.h"
 #include "labs/grader/course/solution_client.h"
+#include "labs/grader/course/starter_comments.h"
 #include "labs/grader/course/starters.h"
 #include "labs/grader/run/run.h"
 #include "labs/grader/verdict/rule.h"
@@ -56,6 +57,8 @@ Result<> write_starter(const Places& places, const LabFiles& lab, const fs::path
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
                        fmt::format("cannot create {}: {}", making.string(), error.message()));
   }
+  const StarterComments comments = TRY(load_starter_comments(lab, places.language));
+  TRY(translate_starter(comments, making));
   return write_work_texts(places, lab, client_in(starter), making);
 }
 

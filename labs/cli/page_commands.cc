@@ -22,6 +22,7 @@
 #include "labs/grader/course/client_text.h"
 #include "labs/grader/course/position.h"
 #include "labs/grader/course/solution_client.h"
+#include "labs/grader/course/starter_comments.h"
 #include "labs/grader/course/starters.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/verdict/rule.h"
@@ -409,6 +410,7 @@ class CoursePage {
          {"files", sorted_names_in(work)},
          {"starters", choices},
          {"starter", starter_id},
+         {"starter_comments", or_page_refusal(load_starter_comments(files, places_.language), 500)},
          {"preferred_starters", preferred},
          {"reset_ms", progress_.reset_ms(files.id)},
          {"stages", stages(files, client)},
