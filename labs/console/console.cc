@@ -245,6 +245,8 @@ constexpr std::array routes = {
           [](ConsoleParts& parts, const Request& request) { return parts.course.files(request); }},
     Route{"POST", "api/labs/*/files",
           [](ConsoleParts& parts, const Request& request) { return parts.course.files(request); }},
+    Route{"DELETE", "api/labs/*/files",
+          [](ConsoleParts& parts, const Request& request) { return parts.course.files(request); }},
     Route{"GET", "api/labs/*/install-python",
           [](ConsoleParts& parts, const Request&) { return parts.course.python().state(); }},
     Route{"POST", "api/labs/*/*",

@@ -153,7 +153,12 @@ json Course::files(const Request& request) {
     return read_work_files(folder);
   }
   const std::scoped_lock one_order(orders_mutex_);
-  return save_work_file(folder, object_in(request));
+  if (request.method == "DELETE") {
+    return delete_work_file(
+        folder, {{"name", request.parameter("name")}, {"version", request.parameter("version")}});
+  }
+  const json body = object_in(request);
+  return body.contains("new_name") ? rename_work_file(folder, body) : save_work_file(folder, body);
 }
 
 json Course::order(const Request& request) {

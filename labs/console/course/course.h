@@ -39,7 +39,7 @@ class Course {
   bool has_place(const Request& request) const;
   // Serves POST /api/labs/LAB/ORDER, where ORDER is a command such as `grade` or `hint`.
   json order(const Request& request);
-  // Serves GET and POST /api/labs/LAB/files (work_files.h).
+  // Serves GET, POST and DELETE /api/labs/LAB/files (work_files.h).
   json files(const Request& request);
 
   // Returns why this console refuses the labs' commands, or an empty string if it accepts them.

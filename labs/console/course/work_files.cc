@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <climits>
+#include <cstdio>
 #include <cstring>
 #include <string>
 #include <vector>
@@ -107,15 +108,47 @@ std::string text_field(const json& body, const char* name) {
   return body[name];
 }
 
+std::string file_name_field(const json& body, const char* field) {
+  std::string name = text_field(body, field);
+  if (!is_work_file_name(name)) {
+    throw Refusal(403, "only a file inside the lab's folder can be saved");
+  }
+  return name;
+}
+
+Refusal name_is_taken(const std::string& name) {
+  return {409, fmt::format("the lab's folder has a file {} already", name), "choose another name"};
+}
+
 void require_version(const WorkFile& file, const std::string& name, const std::string& version) {
   if (!file.why_not.empty()) {
     throw Refusal(403, fmt::format("{} is not edited here: {}", name, file.why_not),
                   "use your own editor");
   }
+  if (file.version != version && version.empty()) {
+    throw name_is_taken(name);
+  }
   if (file.version != version) {
     throw Refusal(409, fmt::format("{} was changed outside this page", name),
                   "choose which of the two texts you keep");
   }
+}
+
+// Returns the path of the file {"name", "version"}, which must exist and have that version.
+PinnedPath unchanged_file(const fs::path& folder, const json& wanted) {
+  const std::string name = file_name_field(wanted, "name");
+  const std::string version = text_field(wanted, "version");
+  PinnedPath pinned = pinned_path(folder, name, false);
+  const WorkFile file = pinned.folder.get() < 0 ? WorkFile() : work_file_at(pinned.path);
+  if (file.version.empty() && file.why_not.empty()) {
+    throw Refusal(404, fmt::format("the lab's folder has no file {}", name));
+  }
+  if (file.why_not.empty() && file.version != version) {
+    throw Refusal(409, fmt::format("{} was changed outside this page", name),
+                  "look at its new text, and then try again");
+  }
+  require_version(file, name, version);
+  return pinned;
 }
 
 }  // namespace
@@ -137,12 +170,9 @@ json read_work_files(const fs::path& folder) {
 }
 
 json save_work_file(const fs::path& folder, const json& wanted) {
-  const std::string name = text_field(wanted, "name");
   const std::string text = text_field(wanted, "text");
   const std::string version = text_field(wanted, "version");
-  if (!is_work_file_name(name)) {
-    throw Refusal(403, "only a file inside the lab's folder can be saved");
-  }
+  const std::string name = file_name_field(wanted, "name");
   if (const std::string why_not = why_not_editable(text); !why_not.empty()) {
     throw Refusal(text.size() > source_file_bytes_max ? 413 : 400,
                   fmt::format("{} is not saved: {}", name, why_not), "use your own editor");
@@ -169,6 +199,31 @@ json save_work_file(const fs::path& folder, const json& wanted) {
     throw Refusal(507, why, "the file is as it was, and your text is still in the page");
   }
   return {{"version", version_of_text(text)}};
+}
+
+json rename_work_file(const fs::path& folder, const json& wanted) {
+  const std::string name = file_name_field(wanted, "new_name");
+  const PinnedPath from = unchanged_file(folder, wanted);
+  const PinnedPath to = pinned_path(folder, name, true);
+  if (to.folder.get() < 0 ||
+      renameat2(AT_FDCWD, from.path.c_str(), AT_FDCWD, to.path.c_str(), RENAME_NOREPLACE) != 0) {
+    const int error = errno;
+    if (error == EEXIST) {
+      throw name_is_taken(name);
+    }
+    throw Refusal(403, fmt::format("the file cannot be named {}: {}", name, std::strerror(error)),
+                  "choose another name, or use your own editor");
+  }
+  return {{"name", name}};
+}
+
+json delete_work_file(const fs::path& folder, const json& wanted) {
+  const std::string name = file_name_field(wanted, "name");
+  const PinnedPath pinned = unchanged_file(folder, wanted);
+  if (std::error_code error; !fs::remove(pinned.path, error) && error) {
+    throw Refusal(403, fmt::format("{} cannot be deleted: {}", name, error.message()));
+  }
+  return {{"name", name}};
 }
 
 }  // namespace kraftlab::console

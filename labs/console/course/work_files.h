@@ -24,4 +24,10 @@ json read_work_files(const std::filesystem::path& folder);
 // has the version "".
 json save_work_file(const std::filesystem::path& folder, const json& wanted);
 
+// Gives the file {"name", "version"} its "new_name". It never replaces another file.
+json rename_work_file(const std::filesystem::path& folder, const json& wanted);
+
+// Deletes the file {"name", "version"}.
+json delete_work_file(const std::filesystem::path& folder, const json& wanted);
+
 }  // namespace kraftlab::console
