@@ -52,6 +52,33 @@ Sources library_code(const std::filesystem::path& solution) {
   return read_sources(solution, names);
 }
 
+// Returns the source without its comments and Python's docstrings. The lines keep their numbers.
+std::string code_of_source(const std::string& text) {
+  static const RE2 comment(R"((^|\s)(#|//|/?\* |/\*\*|""").*)");
+  std::string code;
+  for (const auto part : std::views::split(text, '\n')) {
+    std::string line(part.begin(), part.end());
+    RE2::Replace(&line, comment, "");
+    code += line + '\n';
+  }
+  return code;
+}
+
+// `call` is a part of `code`.
+std::string place_of_call(const std::string& file, std::string_view code, std::string_view call) {
+  return fmt::format("{}:{}", file, std::count(code.data(), call.data(), '\n') + 1);
+}
+
+// Returns whether anything waits for the broker between this line and the end of its function.
+bool is_followed_by_wait(std::string_view from_line) {
+  static const RE2 end_of_function(R"(\n(\}|def |async def |class |func ))");
+  static const RE2 wait(R"((?i)flush\(|ProduceSync|\.get\(|\.join\(\)|producer\w*\.close\()");
+  re2::StringPiece end;
+  const re2::StringPiece rest(from_line.data(), from_line.size());
+  const bool has_end = end_of_function.Match(rest, 0, rest.size(), RE2::UNANCHORED, &end, 1);
+  return RE2::PartialMatch(has_end ? rest.substr(0, end.data() - rest.data()) : rest, wait);
+}
+
 }  // namespace
 
 std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::path& solution) {
@@ -88,6 +115,44 @@ std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::pat
     }
   }
   return found;
+}
+
+std::map<std::string, std::string> places_of_calls_in(const std::filesystem::path& solution) {
+  constexpr size_t places_max = 40;
+  const RE2 write(R"(((?:produce\(|send\(|Topic:)[^"');]{0,60}["']([\w.-]{1,249})["']))");
+  const RE2 consumer(R"((["']group\.id["']|\bgroup_id ?=|GROUP_ID_CONFIG|kgo\.ConsumeTopics))");
+  const RE2 offset_reset(R"((?i)(auto[._-]offset[._-]reset|ConsumeResetOffset))");
+  std::map<std::string, std::string> found;
+  for (const auto& [name, text] : run_and_its_files(solution)) {
+    const std::string source = code_of_source(text);
+    const std::string_view code = source;
+    re2::StringPiece call;
+    const auto place = [&] { return place_of_call(name, code, {call.data(), call.size()}); };
+    if (RE2::PartialMatch(source, consumer, &call)) {
+      found.try_emplace(consumer_key, place());
+    }
+    if (RE2::PartialMatch(source, offset_reset, &call)) {
+      found.try_emplace(offset_reset_key, place());
+    }
+    re2::StringPiece rest(source);
+    for (std::string topic;
+         found.size() < places_max && RE2::FindAndConsume(&rest, write, &call, &topic);) {
+      const size_t line = code.rfind('\n', static_cast<size_t>(call.data() - code.data())) + 1;
+      found.try_emplace(
+          (is_followed_by_wait(code.substr(line)) ? write_key : unflushed_write_key) + topic,
+          place());
+    }
+  }
+  return found;
+}
+
+std::map<std::string, std::string> remarks_in_output(std::string_view output) {
+  static const RE2 queued(R"(Producer terminating with (\d{1,9}) message)");
+  std::string count;
+  if (!RE2::PartialMatch(re2::StringPiece(output.data(), output.size()), queued, &count)) {
+    return {};
+  }
+  return {{queued_key, count}};
 }
 
 Client client_in(const std::filesystem::path& solution) {

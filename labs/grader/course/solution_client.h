@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "labs/grader/language/client.h"
 
@@ -17,5 +18,18 @@ Client client_in(const std::filesystem::path& solution);
 // returns the first line that hard-codes a broker's address.
 inline constexpr const char* fixed_address_key = "address";
 std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::path& solution);
+
+// places_of_calls_in() returns places such as "main.py:23" under these keys. The first two are
+// followed by a topic's name.
+inline constexpr const char* write_key = "write ";  // A call that writes to the topic.
+inline constexpr const char* unflushed_write_key = "unflushed ";  // Its function does not wait.
+inline constexpr const char* consumer_key = "consumer";           // The consumer's settings.
+inline constexpr const char* offset_reset_key = "offset-reset";   // The setting auto.offset.reset.
+std::map<std::string, std::string> places_of_calls_in(const std::filesystem::path& solution);
+
+// Under this key, remarks_in_output() returns how many records were still in the queue of a
+// producer when the program destroyed it. Only librdkafka reports that.
+inline constexpr const char* queued_key = "queued";
+std::map<std::string, std::string> remarks_in_output(std::string_view output);
 
 }  // namespace kraftlab

@@ -297,7 +297,8 @@ Result<RunFolder> run_solution(const LabCode& lab, const RunPlan& plan) {
       return !FiredFault(fault).plan().traits().is_unnoticed;
     });
   }
-  const auto remarks = unchecked_calls_in(plan.solution);
+  auto remarks = unchecked_calls_in(plan.solution);
+  remarks.merge(places_of_calls_in(plan.solution));
   if (plan.announce && remarks.contains(fixed_address_key) && data.compose.empty() && lab.run == nullptr) {
     plan.announce(msg("{} is not this run's broker. Take its address from $BOOTSTRAP", remarks.at(fixed_address_key)));
   }
@@ -330,6 +331,7 @@ Result<RunFolder> run_solution(const LabCode& lab, const RunPlan& plan) {
   end.error = own_error_in(output, source_files_in(plan.solution), end.starts, planned_errors);
   end.client = name(client_in(plan.solution));
   end.unchecked = remarks;
+  end.unchecked.merge(remarks_in_output(output));
   TRY(finish_evidence(folder, end));
   return claimed;
 }

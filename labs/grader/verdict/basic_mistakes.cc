@@ -4,6 +4,8 @@
 #include <tuple>
 
 #include "broker/base/edit_distance.h"
+#include "broker/base/text.h"
+#include "labs/grader/course/solution_client.h"
 #include "labs/grader/diagnoses/error_table.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
@@ -19,6 +21,53 @@ bool was_cut_off(const Model& model) {
   return !model.end || std::ranges::any_of(model.end->starts, [](const Start& start) {
     return start.idle || start.timed_out || start.stopped;
   });
+}
+
+// Returns what the program's files or output show under this key (solution_client.h), or "".
+std::string remark_on(const Model& model, const std::string& key) {
+  return model.end && model.end->unchecked.contains(key) ? model.end->unchecked.at(key) : "";
+}
+
+// Returns advice for a program that has a call which writes to the topic. It is empty if the run
+// shows no such call.
+Message advice_for_known_write(const Model& model, const std::string& topic) {
+  const std::string unflushed = remark_on(model, unflushed_write_key + topic);
+  const std::string write = unflushed.empty() ? remark_on(model, write_key + topic) : unflushed;
+  if (write.empty()) {
+    return {};
+  }
+  if (const auto queued = kafka::parse_number<int64_t>(remark_on(model, queued_key))) {
+    const Message fact =
+        plural("your program ended with {} record still queued",
+               "your program ended with {} records still queued", *queued);
+    return unflushed.empty()
+               ? msg("{}. After the last write at {}, let {} wait without a timeout", fact, write,
+                     terms::flush)
+               : msg("{}. Call {} at the end of the function that writes at {}", fact, terms::flush,
+                     write);
+  }
+  return unflushed.empty()
+             ? msg("the write at {} never got this value. Check that your program passes each "
+                   "value to such a call, and that no list is empty by mistake",
+                   write)
+             : msg("the write at {} only puts the record into a queue. Call {} at the end of that "
+                   "function",
+                   write, terms::flush);
+}
+
+Message advice_to_start_earliest(const Model& model) {
+  const std::string consumer = remark_on(model, consumer_key);
+  const std::string setting = remark_on(model, offset_reset_key);
+  if (consumer.empty()) {
+    return msg("the consumer started at the end of the log, and no new records arrived. Add {}",
+               terms::from_earliest);
+  }
+  return setting.empty()
+             ? msg("add {} to the consumer's settings at {}, so that it starts at the first record",
+                   terms::from_earliest, consumer)
+             : msg("the setting at {} did not make the consumer start at the first record. The "
+                   "consumer's own settings at {} need {} before it is created",
+                   setting, consumer, terms::from_earliest);
 }
 
 Message advice_for_value(const Model& model, const ExpectedTopic& wanted, const Record& record) {
@@ -84,6 +133,8 @@ void diagnose_unsent(const Model& model, const ExpectedTopic& wanted, const Expe
     finding.advice =
         msg("a console producer sends the lines of its input. Give it all of them, "
             "with < FILE or through a pipe");
+  } else if (Message known = advice_for_known_write(model, wanted.topic); !known.empty()) {
+    finding.advice = std::move(known);
   } else {
     finding.advice =
         msg("call {} for every value. It only puts the record into a queue, so call "
@@ -255,11 +306,7 @@ Finding check_all_delivered(const Model& model, const std::string& topic, const 
     return pass_with(expected, saw, fetches);
   }
   if (first.offset == all && delivered == 0) {
-    Finding finding =
-        fail_with({expected, saw,
-                   msg("the consumer started at the end of the log, and no new records arrived. "
-                       "Add {}",
-                       terms::from_earliest)});
+    Finding finding = fail_with({expected, saw, advice_to_start_earliest(model)});
     finding.headline = msg("the consumer started at the end of {}, and got nothing", topic);
     finding.waits_at_end = finding.is_diagnosed = true;
     return finding;

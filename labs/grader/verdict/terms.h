@@ -67,8 +67,11 @@ inline constexpr Term instance_id{.usual = "group.instance.id",
                                   .spring = "spring.kafka.consumer.properties.group.instance.id"};
 inline constexpr Term from_earliest{.usual = "auto.offset.reset=earliest",
                                     .shell = "--from-beginning",
+                                    .cpp = R"(set(..., "auto.offset.reset", "earliest"))",
+                                    .confluent_kafka = R"("auto.offset.reset": "earliest")",
                                     .kafka_python = "auto_offset_reset='earliest'",
                                     .franz_go = "kgo.ConsumeResetOffset(kgo.NewOffset().AtStart())",
+                                    .java = R"(put("auto.offset.reset", "earliest"))",
                                     .spring = "spring.kafka.consumer.auto-offset-reset=earliest"};
 inline constexpr Term no_auto_commit{.usual = "enable.auto.commit=false",
                                      .kafka_python = "enable_auto_commit=False",
