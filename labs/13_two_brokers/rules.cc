@@ -366,7 +366,7 @@ constexpr Rule lab_rules[] = {
      msgid("The leader refuses payments only temporarily. When the network and the dead\n"
            "broker are back, the ISR is complete again. Then the producer's retries succeed."),
      all_arrive_at_last},
-    {"13.5", msgid("prediction: writing with one broker dead"),
+    {"13.5", msgid("answers.txt has a prediction, right or wrong"),
      msgid("the answer in answers.txt is wrong or missing"),
      msgid("With two brokers you have a choice. Either one broker accepts payments alone,\n"
            "and its death can lose them. Or both are needed, and the death of one stops\n"
