@@ -7,8 +7,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "labs/grader/verdict/basic_mistakes.h"
@@ -16,6 +18,7 @@
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/ending.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/planned_errors.h"
 #include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/read_back.h"
 #include "labs/grader/verdict/terms.h"
@@ -34,6 +37,20 @@ constexpr size_t refusal_span = 100;
 
 using Kind = Difference::Kind;
 
+// The texts with which clients print INVALID_RECORD. Those of POLICY_VIOLATION are known to all labs.
+constexpr auto invalid_record_texts = std::to_array<std::string_view>({
+    "INVALID_RECORD",
+    "InvalidRecord",
+    "failed to validate record",
+    "failed the validation on broker",
+});
+
+constexpr Term acks_setting{.usual = "acks=all",
+                            .cpp = R"(set(*conf, "acks", "all"))",
+                            .confluent_kafka = R"("acks": "all")",
+                            .kafka_python = "acks='all'",
+                            .franz_go = "kgo.RequiredAcks(kgo.AllISRAcks())",
+                            .java = R"(settings.put("acks", "all"))"};
 constexpr Term batch_size{.usual = "batch.num.messages=10",
                           .shell = "--batch-size 400",
                           .kafka_python = "batch_size=400",
@@ -114,7 +131,7 @@ bool is_order(const Model& model, const Record& record) {
 }
 
 Finding acks_are_all(const Model& model) {
-  const Message expected = msg("acks = -1 (all) in every Produce request for orders");
+  const Message expected = msg("the producer of orders uses acks=all");
   const auto sent = model.sent(orders_topic);
   for (const Record& record : sent) {
     if (const auto rejected = invalid_acks(record, expected)) {
@@ -125,14 +142,14 @@ Finding acks_are_all(const Model& model) {
           {expected, msg("frame {}: acks = {}", record.frame, record.acks),
            record.acks == 0 ? msg("with acks=0 the broker never answers, so you cannot know what "
                                   "is stored. Set {}",
-                                  terms::acks_all)
+                                  acks_setting)
                             : msg("with acks=1 the leader answers before its followers have the "
                                   "record. If it dies then, the record is lost. Set {}",
-                                  terms::acks_all)},
+                                  acks_setting)},
           true);
     }
   }
-  return pass_with(expected, msg("every request has acks = -1"), sent);
+  return pass_with(expected, msg("every request asked for all in-sync replicas"), sent);
 }
 
 void diagnose_missing_order(const Model& model, const ExpectedRecord& missing, Finding& finding) {
@@ -196,6 +213,15 @@ Finding all_are_sent(const Model& model) {
   return finding;
 }
 
+// Whether the ledger has this refused order once, but a stored order twice. The program then lists
+// an order when it sends it, and again after a delivery report without an error.
+bool lists_stored_orders_again(const Model& model, const Record& refused) {
+  const auto ledger = model.output(ledger_topic);
+  const auto stored = model.output(orders_topic);
+  return !stored.empty() && std::ranges::count(ledger, refused.value, &Record::value) == 1 &&
+         std::ranges::count(ledger, stored.front().value, &Record::value) == 2;
+}
+
 Finding ledger_is_true(const Model& model) {
   const Message expected = msg("the ledger has only orders that the broker has stored");
   const Message wait =
@@ -211,6 +237,13 @@ Finding ledger_is_true(const Model& model) {
         msg("frame {}: {} is in the ledger, at offset {}; {}", entry.frame, shown(*entry.value),
             entry.offset, fate_line(model, {.topic = orders_topic}, {entry.value}));
     finding.advice = wait;
+    if (lists_stored_orders_again(model, entry)) {
+      finding.headline = msg("the ledger lists stored orders twice, and refused orders once");
+      finding.advice =
+          msg("your delivery report lists the right orders. Remove the other line, which lists "
+              "each order when it calls {}",
+              terms::produce);
+    }
     const auto refused = refused_records(model);
     const auto order = std::ranges::find(refused, entry.value, &Record::value);
     finding.fault = order != refused.end() ? model.fault_line(order->frame) : Message();
@@ -238,6 +271,23 @@ Finding ledger_is_true(const Model& model) {
                              msg("the broker's answers already say which orders are stored. Do not "
                                  "look at the log: use each order's delivery report"))
       .value_or(finding);
+}
+
+// Explains an exit with an error, which may be that of a refused order's delivery report.
+void diagnose_exit(const Model& model, Finding& finding) {
+  const auto refused = refused_records(model);
+  const std::string& error = model.end->error.text;
+  const PlannedErrors planned = planned_errors_of(acks_lab(), model.run);
+  if (refused.empty() || (!error.empty() && planned_error_in(error, planned).empty())) {
+    finding.advice = msg("fix the program's own error first");
+    return;
+  }
+  finding.headline = msg("a refused order ended the program");
+  finding.fault = model.fault_line(refused.back().frame);
+  finding.advice =
+      msg("the broker refuses some orders on purpose. After a delivery report with an error, leave "
+          "that order out of the ledger, and continue");
+  finding.is_diagnosed = true;
 }
 
 Finding ledger_is_complete(const Model& model) {
@@ -273,8 +323,7 @@ Finding ledger_is_complete(const Model& model) {
               "that: the ledger's records wait in a queue, too",
               terms::flush);
       if (has_exited_with_error(model)) {
-        finding.advice = msg("the program ended with an error before the ledger was complete. A "
-                             "refused order must not end it");
+        diagnose_exit(model, finding);
       } else if (model.sent(ledger_topic).empty()) {
         finding.advice = msg("nothing was sent to the ledger. Check that your program gets the "
                              "reports. If it does, {}", finding.advice);
@@ -306,8 +355,8 @@ constexpr Rule lab_rules[] = {
      all_are_sent},
     {"07.3", msgid("the ledger has no order that is not stored"),
      msgid("the ledger does not come from the broker's acknowledgements"),
-     msgid("In each run, the broker refuses some batches with POLICY_VIOLATION. No client\n"
-           "retries after it. Only the delivery reports say which orders were rejected.\n"
+     msgid("The broker refuses some batches with POLICY_VIOLATION or INVALID_RECORD. No\n"
+           "client retries those. Only the delivery reports say which orders were rejected.\n"
            "A report of a timeout would leave open whether the order is stored.\n"
            "This rule compares the records of `ledger` with those of `orders`."),
      ledger_is_true},
@@ -326,7 +375,8 @@ LabCode acks_lab() {
   return {.id = "07",
           .make_data = make_data,
           .rules = lab_rules,
-          .idle_limit_s = 35};
+          .idle_limit_s = 35,
+          .planned_errors = invalid_record_texts};
 }
 
 }  // namespace kraftlab
