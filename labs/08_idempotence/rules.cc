@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "labs/grader/model/offset_lookups.h"
 #include "labs/grader/verdict/check.h"
@@ -23,7 +24,10 @@ constexpr const char* topic_name = "payments";
 using Kind = Difference::Kind;
 
 constexpr Term idempotence{.usual = "enable.idempotence=true",
-                           .kafka_python = "enable_idempotence=True"};
+                           .cpp = R"(set(*conf, "enable.idempotence", "true"))",
+                           .confluent_kafka = R"("enable.idempotence": True)",
+                           .kafka_python = "enable_idempotence=True",
+                           .java = R"(settings.put("enable.idempotence", "true"))"};
 constexpr Term retries{
     .usual = "retries", .aiokafka = "enable_idempotence", .franz_go = "kgo.RecordRetries"};
 constexpr Term delivery_timeout{.usual = "delivery.timeout.ms",
@@ -115,6 +119,32 @@ Finding all_are_stored(const Model& model) {
   return check_topic(model, wanted, expected, diagnose, {Kind::Surplus, Kind::Missing});
 }
 
+// Returns the first payment that a client without idempotence has stored again. A client repeats a
+// stored batch only after its connection broke.
+std::optional<Difference> plain_retry(const Model& model) {
+  for (const Difference& one : differences(model, expected_payments(model))) {
+    if (one.kind == Kind::Repeated && one.record.producer_id < 0 &&
+        one.record.connection != one.earlier.connection) {
+      return one;
+    }
+  }
+  return std::nullopt;
+}
+
+// The first failed rule decides, so a reordered run would otherwise never show its duplicates.
+void mention_duplicate(const Model& model, Finding& finding) {
+  if (const auto repeat = plain_retry(model)) {
+    finding.headline = msg("retries stored payments twice, and changed their order");
+    finding.saw = joined({msg("frame {}: {} is at offset {} and again at offset {}",
+                              repeat->record.frame, shown(repeat->record.value.value_or("")),
+                              repeat->earlier.offset, repeat->record.offset),
+                          finding.saw},
+                         "; ");
+    finding.records.insert(finding.records.begin(),
+                           {as_found(repeat->earlier), as_found(repeat->record)});
+  }
+}
+
 Finding order_is_kept(const Model& model) {
   const auto diagnose = [&](const Difference& one, Finding& finding) {
     const Record first = attempts_at(model, one.record.value).at(0);
@@ -133,6 +163,7 @@ Finding order_is_kept(const Model& model) {
               "to expect. Wait for the first payment's delivery report, then send the others");
       return;
     }
+    mention_duplicate(model, finding);
     finding.advice = first.producer_id < 0
                          ? msg("while one batch waits for its retry, the client sends the next "
                                "ones. An idempotent producer keeps the order. {}",
@@ -140,9 +171,12 @@ Finding order_is_kept(const Model& model) {
                          : msg("idempotence keeps the order only within one producer. Use one, and "
                                "leave the retries to it");
   };
-  return check_topic(model, expected_payments(model),
-                     msg("payments are in the order of payments.txt"), diagnose,
-                     {Kind::Misordered});
+  Finding finding = check_topic(model, expected_payments(model),
+                                msg("payments are in the order of payments.txt"), diagnose,
+                                {Kind::Misordered});
+  // The run goes on until the last fault has shown its effect, too.
+  finding.final = finding.final && (model.end || plain_retry(model));
+  return finding;
 }
 
 // The request that settles whether the batch with the lost answer is stored: its retry, or a look at
@@ -171,19 +205,12 @@ Frame settling_request(const Model& model, const Record& in_doubt) {
   return {};
 }
 
-// A client repeats a stored batch only after its connection broke.
-bool is_plain_retry(const Difference& one) {
-  return one.kind == Kind::Repeated && one.record.producer_id < 0 &&
-         one.record.connection != one.earlier.connection;
-}
-
 Finding retries_are_recognised(const Model& model) {
   const Message expected =
       msg("the retry has the same producer id and sequence, so that the broker recognizes it");
   const Exchange* lost = lost_answer(model);
   const Message fault = lost != nullptr ? model.fault_line(Frame{lost->frame}) : Message();
-  const auto found = differences(model, expected_payments(model));
-  if (const auto repeat = std::ranges::find_if(found, is_plain_retry); repeat != found.end()) {
+  if (const auto repeat = plain_retry(model)) {
     const Record& again = repeat->record;
     return fail_with(
         {expected,
@@ -219,6 +246,10 @@ Finding retries_are_recognised(const Model& model) {
 Finding program_sends_once(const Model& model) {
   const Message expected =
       msg("the program produces each payment once; the client does the retries");
+  if (plain_retry(model)) {
+    // Rule 08.3 has failed. Without sequence numbers, the program's repeats look like the client's.
+    return not_reached(expected);
+  }
   const auto diagnose = [&](const Difference& one, Finding& finding) {
     const Record& first = one.earlier;
     const Record& again = one.record;
