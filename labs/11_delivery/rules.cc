@@ -67,7 +67,7 @@ RunData make_data(uint64_t seed) {
 }
 
 Finding positions_are_committed(const Model& model) {
-  const Message expected = msg("the workers read invoices and adverts (Fetch), and commit offsets");
+  const Message expected = msg("the workers read invoices and adverts, and commit offsets");
   for (const Mode& mode : modes) {
     const auto commits = model.commits_for(mode.source);
     for (const Commit& commit : commits) {
@@ -91,7 +91,7 @@ Finding positions_are_committed(const Model& model) {
                     msg("subscribe to $SOURCE and poll")};
     if (has_read) {
       failure.saw =
-          msg("no OffsetCommit names {}; {} in {}", mode.source,
+          msg("no commit names {}; {} in {}", mode.source,
               plural("{} record", "{} records", model.output(mode.sink).size()), mode.sink);
       failure.advice =
           msg("without a commit, a restart reads everything again. Commit with {}", terms::commit);
@@ -141,8 +141,20 @@ Finding commits_name_the_next(const Model& model) {
                    msg("it is, for both topics"), last);
 }
 
-// The run goes on to the end of the mode, because an earlier rule may have the cause.
+// Whether a worker that commits each record's next offset has crashed after the commit `past`, and
+// a later start has gone on with other records. No earlier rule can then be the cause of a loss.
+bool is_passed_over(const Model& model, const Mode& mode, const Commit& past) {
+  const auto is_of_later_start = [&](const Record& effect) {
+    return effect.incarnation > past.incarnation;
+  };
+  return mode.effective_commits(model).front().offset == 1 &&
+         std::ranges::count(model.crashes, past.incarnation, &Crash::incarnation) > 0 &&
+         std::ranges::any_of(model.output(mode.sink), is_of_later_start);
+}
+
+// The run goes on to the end of the mode if an earlier rule may have the cause.
 Finding check_sink(const Model& model, const Mode& mode, const Message& expected) {
+  bool is_certain = false;
   const auto diagnose = [&](const Difference& one, Finding& finding) {
     if (one.kind == Kind::Surplus) {
       finding.advice = msg("send the value of each record to $SINK, unchanged, and nothing else");
@@ -156,15 +168,21 @@ Finding check_sink(const Model& model, const Mode& mode, const Message& expected
       diagnose_rejected_commit(model, one.index, finding);
     } else if (const Commit* past = mode.commit_past(model, one.index)) {
       finding.saw = msg(
-          "frame {}: OffsetCommit {}, so nobody reads offset {} again; but {} is not in "
+          "frame {} commits offset {}, so nobody reads offset {} again; but {} is not in "
           "sent-invoices",
           past->frame, past->offset, one.index, shown(model.run.list(mode.source).at(one.index)));
       finding.advice = advice_on_order(mode);
       finding.fault = model.fault_of_sender(*past);
+      is_certain = is_passed_over(model, mode, *past);
+      if (is_certain) {
+        // The other missing records may be those that the worker has not reached yet.
+        finding.headline = loss_headline(mode.sink);
+        finding.records.resize(1);
+      }
     }
   };
   Finding finding = check_topic(model, mode.output(model, mode.times), expected, diagnose);
-  finding.final = mode.is_over(model);
+  finding.final = is_certain || mode.is_over(model);
   return finding;
 }
 
