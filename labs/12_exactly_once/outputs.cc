@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <map>
+#include <string>
+#include <vector>
 
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
@@ -14,9 +16,6 @@
 namespace kraftlab::exactly_once {
 namespace {
 
-constexpr Term commit_transaction{.usual = "commit_transaction()",
-                                  .franz_go = "session.End(ctx, kgo.TryCommit)",
-                                  .java = "commitTransaction()"};
 constexpr Term next_offset{.usual = "message.offset() + 1",
                            .kafka_python = "record.offset + 1",
                            .franz_go = "record.Offset + 1",
@@ -37,9 +36,9 @@ void diagnose_repeat(const Model& model, const Stage& stage, const Difference& r
             first->frame, first->offset, send_offsets, next_offset);
   } else if (first != nullptr && again != nullptr && first->group != again->group) {
     finding.advice =
-        msg("the group was {}, then {}. A new group starts again: derive {} from "
-            "$WORKER alone",
-            shown(first->group), shown(again->group), terms::group_id);
+        msg("the group was {}, then {}. A new group starts again: set {} to the "
+            "value of {}",
+            shown(first->group), shown(again->group), terms::group_id, worker_name);
   }
 }
 
@@ -57,8 +56,8 @@ std::map<bool, Join> last_joins(const Model& model) {
 Message shared_group_advice(const Model& model) {
   auto last = last_joins(model);
   return last.size() == 2 && last[false].group == last[true].group
-             ? msg("both workers join the group {}. Derive {} and {} from $WORKER",
-                   shown(last[true].group), terms::group_id, terms::instance_id)
+             ? msg("both workers join the group {}. Set {} and {} to the value of {}",
+                   shown(last[true].group), terms::group_id, terms::instance_id, worker_name)
              : Message();
 }
 
@@ -77,8 +76,8 @@ Message group_advice(const Model& model) {
     if (join.protocol == GroupProtocol::Classic && join.answered_us == 0) {
       return msg(
           "frame {}: the new program waits until the old one times out in the group. Set {} to "
-          "$WORKER, or {} to 2000",
-          join.frame, terms::instance_id, terms::session_timeout);
+          "the value of {}, or {} to 2000",
+          join.frame, terms::instance_id, worker_name, terms::session_timeout);
     }
   }
   return {};
@@ -96,6 +95,74 @@ void diagnose_surplus(const Model& model, const Stage& stage, const Record& surp
           : shared;
 }
 
+Message advice_after_abort() {
+  return msg(
+      "an abort does not move the consumer back. After it, seek to the committed offset, or end "
+      "the program");
+}
+
+// Returns the first output that the sender of `last` wrote after it had ended that transaction, or
+// null. A correct worker would have begun with the value of `last` again.
+const Record* output_after_abort(const Model& model, const Record& last) {
+  const auto follows = [&](const Fact& one, Frame frame) {
+    return one.incarnation == last.incarnation && one.frame > frame;
+  };
+  const auto end = std::ranges::find_if(model.requests, [&](const Fact& request) {
+    const auto api = model.exchanges.at(request.frame - 1).header.api_key;
+    return follows(request, last.frame) && static_cast<kafka::ApiKey>(api) == kafka::ApiKey::EndTxn;
+  });
+  if (end == model.requests.end()) {
+    return nullptr;
+  }
+  const auto next = std::ranges::find_if(model.records, [&](const Record& record) {
+    return record.topic == last.topic && follows(record, end->frame);
+  });
+  return next != model.records.end() ? &*next : nullptr;
+}
+
+// Explains a missing output by a rejected transaction after which the worker went on with a later
+// input, and returns whether it did. That failure is final.
+bool diagnose_skip(const Model& model, const Stage& stage, const std::string& output,
+                   Finding& finding) {
+  std::vector<Record> attempts = model.sent(stage.sink);
+  // The client itself repeats a request that got any other error.
+  std::erase_if(attempts, [&](const Record& one) {
+    return one.value != output || one.fate == Fate::Duplicate ||
+           (one.fate == Fate::NotStored && !one.is_rejected);
+  });
+  if (attempts.empty() || attempts.back().incarnation < 0) {
+    return false;
+  }
+  const Record& last = attempts.back();
+  const Record* next = output_after_abort(model, last);
+  const auto is_its_rejection = [&](const Fact& request) {
+    return request.is_rejected && request.incarnation == last.incarnation &&
+           request.frame >= attempts.front().frame && request.frame < next->frame;
+  };
+  if (next == nullptr || next->value == output) {
+    return false;
+  }
+  const auto rejected = std::ranges::find_if(model.requests, is_its_rejection);
+  if (rejected == model.requests.end()) {
+    return false;
+  }
+  const auto count = std::ranges::count(attempts, last.incarnation, &Record::incarnation);
+  finding.headline = count > 1 ? msg("the worker repeated a transaction, and then skipped its input")
+                               : msg("the worker skipped the input of a rejected transaction");
+  finding.saw = msg("frame {} goes on with {}, although no transaction has committed {}",
+                    next->frame, shown(next->value.value_or("")), shown(output));
+  finding.fault = model.fault_line(rejected->frame);
+  finding.advice =
+      count > 1
+          ? msg("the program went on after {} rejected attempts. Keep trying, or end the program",
+                count)
+          : advice_after_abort();
+  finding.records.resize(1);
+  finding.is_diagnosed = true;
+  finding.final = true;
+  return true;
+}
+
 // If a worker kept running after a rejected request, advises it to seek back, and returns true.
 bool diagnose_abort(const Model& model, Finding& finding) {
   for (const Fact& request : model.requests) {
@@ -103,9 +170,7 @@ bool diagnose_abort(const Model& model, Finding& finding) {
         model.incarnations.at(static_cast<size_t>(request.incarnation)).is !=
             ProgramState::Is::Ended) {
       finding.fault = model.fault_line(request.frame);
-      finding.advice =
-          msg("an abort does not move the consumer back. After it, seek to the committed offset, "
-              "or end the program");
+      finding.advice = advice_after_abort();
       return true;
     }
   }
@@ -144,16 +209,19 @@ const Commit* commit_with(const Model& model, const Stage& stage, const Record& 
 Finding outputs_are_exactly_once(const Model& model) {
   const Message expected = msg("each order has one committed invoice and one committed mail");
   for (const Stage& stage : stages) {
+    const ExpectedTopic wanted = expected_output(model, stage);
     const auto diagnose = [&](const Difference& difference, Finding& finding) {
       if (difference.kind == Difference::Kind::Repeated) {
         diagnose_repeat(model, stage, difference, finding);
       } else if (difference.kind == Difference::Kind::Surplus) {
         diagnose_surplus(model, stage, difference.record, finding);
-      } else if (difference.kind == Difference::Kind::Missing) {
+      } else if (difference.kind == Difference::Kind::Missing &&
+                 !diagnose_skip(model, stage, wanted.records[difference.index].value.value_or(""),
+                                finding)) {
         diagnose_missing(model, stage, finding);
       }
     };
-    Finding finding = check_topic(model, expected_output(model, stage), expected, diagnose);
+    Finding finding = check_topic(model, wanted, expected, diagnose);
     if (finding.outcome != Outcome::Pass) {
       return finding;
     }

@@ -5,7 +5,6 @@
 #include "labs/12_exactly_once/rules.h"
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <utility>
 
@@ -30,6 +29,27 @@ constexpr Term init_transactions{.usual = "init_transactions()",
                                  .franz_go = "kgo.NewGroupTransactSession()",
                                  .java = "initTransactions()",
                                  .spring = "producerFactory.createProducer().close()"};
+constexpr Term own_id{.usual = "transactional.id=$WORKER",
+                      .cpp = R"(set(*producer, "transactional.id", environment("WORKER")))",
+                      .confluent_kafka = R"("transactional.id": worker)",
+                      .kafka_python = R"(transactional_id=os.environ["WORKER"])",
+                      .franz_go = "kgo.TransactionalID(worker)",
+                      .java = R"(settings.put("transactional.id", WORKER))",
+                      .spring = "spring.kafka.producer.transaction-id-prefix=${WORKER}-"};
+constexpr Term own_commit{.usual = "commit()",
+                          .cpp = "consumer_->commitSync()",
+                          .confluent_kafka = "consumer.commit()",
+                          .kafka_python = "consumer.commit()",
+                          .franz_go = "CommitRecords()",
+                          .java = "consumer.commitSync()"};
+constexpr Term committed_only{
+    .usual = "isolation.level=read_committed",
+    .cpp = R"(set(*consumer, "isolation.level", "read_committed"))",
+    .confluent_kafka = R"("isolation.level": "read_committed")",
+    .kafka_python = "isolation_level='read_committed'",
+    .franz_go = "kgo.FetchIsolationLevel(kgo.ReadCommitted())",
+    .java = R"(settings.put("isolation.level", "read_committed"))",
+    .spring = "spring.kafka.consumer.isolation-level=read_committed"};
 
 // The first crash of the stage's worker after that frame.
 Message crash_after(const Model& model, const Stage& stage, Frame frame) {
@@ -59,17 +79,18 @@ Finding outputs_are_transactional(const Model& model) {
   }
   if (model.producer_inits.empty()) {
     return fail_with(
-        {expected, msg("no InitProducerId request has a transactional id"),
+        {expected, msg("no producer has started with a transactional id"),
          msg("set {} and call {} when the program starts", transactional_id, init_transactions)});
   }
   return pass_with(expected, plural("{} record", "{} records", seen.size()), seen);
 }
 
-// The run goes on until a crash has shown what that costs.
+// The run goes on until a crash has shown what that costs, but nothing can undo the failure.
 Finding output_without_offset(const Model& model, const Stage& stage, const Record& output,
                               const Message& expected) {
   const Message advice =
-      msg("commit the output and its input's offset in one transaction, with {}", send_offsets);
+      msg("the offset must be in the output's transaction. Call {} before {}", send_offsets,
+          commit_transaction);
   for (const Commit& commit : model.commits) {
     if (commit.transaction == output.transaction && commit.topic != stage.source) {
       return fail_with({expected,
@@ -92,23 +113,38 @@ Finding output_without_offset(const Model& model, const Stage& stage, const Reco
   }
   return fail_with(
       {expected, msg("the transaction of frame {} was committed without an offset", output.frame),
-       advice});
+       advice},
+      model.end.has_value());
+}
+
+// A commit of the consumer looks the same whether the program or the client's timer has sent it.
+Message advice_on_plain_commit(const Model& model) {
+  const bool has_both = std::ranges::any_of(
+      model.commits, [](const Commit& commit) { return !commit.transactional_id.empty(); });
+  return has_both ? msg("the transaction has the offset, but the consumer commits it, too. Remove "
+                        "the call of {}. If there is none, auto-commit is on: set {}",
+                        own_commit, terms::no_auto_commit)
+                  : msg("a crash between the two commits repeats or loses an output. Remove the "
+                        "consumer's own commit, and call {} before {}",
+                        send_offsets, commit_transaction)
+                        .as_lesson("one-commit");
 }
 
 Finding offsets_are_transactional(const Model& model) {
-  const Message expected =
-      msg("the transaction also commits the consumer's offset (TxnOffsetCommit)");
+  const Message expected = msg("the transaction also commits the consumer's offset");
+  if (shared_id(model)) {
+    // Rule 12.3 decides. How far a worker got before the other fenced it is a matter of chance.
+    return not_reached(expected);
+  }
   std::vector<Commit> commits;
   for (const Stage& stage : stages) {
     for (const Commit& commit : model.commits_for(stage.source)) {
       commits.push_back(commit);
       if (commit.transactional_id.empty()) {
         return fail_with({expected,
-                          msg("frame {}: a plain OffsetCommit sets offset {} of {}", commit.frame,
-                              commit.offset, stage.source),
-                          msg("a crash between the two commits repeats or loses an output. Set {}, "
-                              "and commit offsets only with {}",
-                              terms::no_auto_commit, send_offsets).as_lesson("one-commit")},
+                          msg("frame {} commits offset {} of {} outside of a transaction",
+                              commit.frame, commit.offset, stage.source),
+                          advice_on_plain_commit(model)},
                          true);
       }
     }
@@ -131,9 +167,9 @@ std::optional<Failure> unfenced(const Model& model, const Transaction& old) {
     return std::nullopt;
   }
   Failure failure{
-      .advice = msg("a new id does not abort the old transaction or fence the old program. Derive "
-                    "{} from $WORKER alone",
-                    transactional_id),
+      .advice = msg("a new id does not abort the old transaction or fence the old program. Use an "
+                    "id that a restart keeps: {}",
+                    own_id),
       .fault = msg("program 1 was suspended in a transaction, replaced, and resumed")};
   const auto init = std::ranges::find(model.producer_inits, old.transactional_id,
                                       &ProducerInit::transactional_id);
@@ -142,7 +178,7 @@ std::optional<Failure> unfenced(const Model& model, const Transaction& old) {
   } else if (!old.commits.empty() && init != model.producer_inits.end() &&
              init->timeout_ms > timeout_ms_max) {
     failure.saw =
-        msg("frame {}: the successor has the new id {}. The offset of frame {} stays in an open "
+        msg("frame {}: the replacement has the new id {}. The offset of frame {} stays in an open "
             "transaction for {} s, and the group waits for it",
             successor->frame, shown(successor->transactional_id),
             model.commits.at(old.commits.front()).frame, init->timeout_ms / 1000);
@@ -158,7 +194,7 @@ Finding without_successor(const Model& model, const Message& expected) {
   }
   return fail_with(
       {expected, repeated->line(),
-       msg("the successor waits for the old transaction, which is still open. Only its own "
+       msg("the replacement waits for the old transaction, which is still open. Only its own "
            "producer aborts that transaction, so create it before the first record: {}",
            init_transactions),
        msg("program 1 was suspended in a transaction, and replaced")});
@@ -166,20 +202,18 @@ Finding without_successor(const Model& model, const Message& expected) {
 
 Finding replaced_worker_is_fenced(const Model& model) {
   const Message expected =
-      msg("the two workers share no transactional id, and a successor fences the worker before it");
-  const auto is_mail = [](const ProducerInit& init) { return init.program == mail_program; };
-  std::map<std::string, ProducerInit> first;
-  for (const ProducerInit& init : model.producer_inits) {
-    const ProducerInit& known = first.try_emplace(init.transactional_id, init).first->second;
-    if (init.program != 0 && known.program != 0 && is_mail(init) != is_mail(known)) {
-      return fail_with(
-          {expected,
-           msg("frames {} and {}: both workers use {}", known.frame, init.frame,
-               shown(init.transactional_id)),
-           msg("the second InitProducerId fences the first producer. Put $WORKER into {}",
-               transactional_id)},
-          true);
-    }
+      msg("each worker has its own transactional id, with which a new start fences the old one");
+  if (const auto shared = shared_id(model)) {
+    Finding finding = fail_with(
+        {expected, shared->line(),
+         msg("a producer that starts with an id fences the one that had it. Use each worker's name "
+             "as its id: {}",
+             own_id)},
+        true);
+    finding.headline = msg("both workers use the transactional id {}",
+                           shown(shared->second->transactional_id));
+    finding.is_diagnosed = true;
+    return finding;
   }
   for (const Transaction& transaction : model.transactions) {
     if (auto failure = unfenced(model, transaction)) {
@@ -188,7 +222,7 @@ Finding replaced_worker_is_fenced(const Model& model) {
     }
   }
   if (std::ranges::all_of(model.producer_inits, [&](const ProducerInit& init) {
-        return init.program == suspended_program || is_mail(init);
+        return init.program == suspended_program || init.program == mail_program;
       })) {
     return without_successor(model, expected);
   }
@@ -210,10 +244,10 @@ std::optional<Finding> aborted_order_is_read(const Model& model) {
       return fail_with(
           {msg("orders is read with isolation.level = read_committed"),
            msg("{}; the transaction of {} was aborted",
-               msg("frame {}: Fetch with isolation_level = 0 (read_uncommitted)", fetch.frame),
+               msg("frame {} reads with read_uncommitted", fetch.frame),
                shown(order->value.value_or(""))),
            msg("the shop writes orders in transactions, too. Set {} in both workers",
-               terms::read_committed)},
+               committed_only)},
           true);
     }
   }
@@ -226,12 +260,12 @@ Finding only_committed_is_read(const Model& model) {
   const auto fetch = std::ranges::find(fetches, false, &Fetch::is_read_committed);
   if (fetch == fetches.end()) {
     return aborted_order_is_read(model).value_or(
-        pass_with(expected, msg("no Fetch asked for uncommitted records"), fetches));
+        pass_with(expected, msg("no consumer asked for uncommitted records"), fetches));
   }
   const auto records = model.sent("invoices");
   const auto aborted = std::ranges::find(records, Fate::Aborted, &Record::fate);
   const Message saw =
-      msg("frame {}: Fetch with isolation_level = 0 (read_uncommitted)", fetch->frame);
+      msg("frame {} reads with read_uncommitted", fetch->frame);
   return fail_with(
       {expected,
        aborted == records.end()
@@ -239,7 +273,7 @@ Finding only_committed_is_read(const Model& model) {
            : msg("{}; the transaction of {} was aborted", saw, shown(aborted->value.value_or(""))),
        msg("read_uncommitted also returns records of open and aborted transactions. So you send "
            "a mail for an invoice that does not exist. Set {}",
-           terms::read_committed).as_lesson("read-committed")},
+           committed_only).as_lesson("read-committed")},
       aborted != records.end());  // the first abort shows what it costs
 }
 
@@ -252,7 +286,7 @@ Finding fenced_worker_stops(const Model& model) {
   const Event* ended = find_program(model, suspended_program, ProgramState::Is::Ended);
   const Message fault = msg("program 1 was suspended in a transaction, replaced, and resumed");
   if (has_new_ids(model)) {
-    return pass_with(expected, msg("it has an id of its own, so it cannot fence its successor"),
+    return pass_with(expected, msg("it has an id of its own, so it cannot fence its replacement"),
                      *resumed);
   }
   const auto invoices = model.sent("invoices");
@@ -283,6 +317,15 @@ Finding nothing_else_changes(const Model& model) {
   return check_scope(model, {.writes = {"invoices", "mails"}, .commits = {"orders", "invoices"}});
 }
 
+// Keeps a failure of `check` from ending the run before the mail worker has shown its transactional
+// id. The workers start together, so a shared id would otherwise be noticed only in some runs.
+template <Finding (*check)(const Model&)>
+Finding after_both_ids(const Model& model) {
+  Finding finding = check(model);
+  finding.final = finding.final && (model.end || mail_producer(model) != nullptr);
+  return finding;
+}
+
 constexpr Rule lab_rules[] = {
     {"12.1", msgid("outputs are written in transactions"),
      msgid("the outputs were not written in transactions"),
@@ -296,7 +339,7 @@ constexpr Rule lab_rules[] = {
      msgid("The consumer's position is a record, too, in __consumer_offsets. TxnOffsetCommit\n"
            "(API key 28) writes it as a part of the producer's transaction. A plain\n"
            "OffsetCommit (API key 8) takes effect by itself, even if the transaction aborts."),
-     offsets_are_transactional},
+     after_both_ids<offsets_are_transactional>},
     {"12.3", msgid("a replaced worker is fenced"),
      msgid("a transactional id did not fence the right worker"),
      msgid("InitProducerId (API key 22) with a known transactional id does two things. It\n"
@@ -312,7 +355,7 @@ constexpr Rule lab_rules[] = {
            "Fetch request says whether the consumer wants them. isolation_level 0 returns\n"
            "everything up to the high watermark. Level 1 stops at the last stable offset,\n"
            "and lists the aborted transactions."),
-     only_committed_is_read},
+     after_both_ids<only_committed_is_read>},
     {"12.5", msgid("a replaced worker stops"),
      msgid("a worker went on after it was replaced"),
      msgid("A suspended process does not know that it was replaced. When it continues, the\n"

@@ -113,6 +113,28 @@ bool has_new_ids(const Model& model) {
   });
 }
 
+Message SharedId::line() const {
+  return msg("frames {} and {}: both workers use {}", first->frame, second->frame,
+             shown(second->transactional_id));
+}
+
+std::optional<SharedId> shared_id(const Model& model) {
+  for (const ProducerInit& init : model.producer_inits) {
+    const ProducerInit& first = *std::ranges::find(model.producer_inits, init.transactional_id,
+                                                   &ProducerInit::transactional_id);
+    if (init.program != 0 && first.program != 0 &&
+        (init.program == mail_program) != (first.program == mail_program)) {
+      return SharedId{&first, &init};
+    }
+  }
+  return std::nullopt;
+}
+
+const ProducerInit* mail_producer(const Model& model) {
+  const auto init = std::ranges::find(model.producer_inits, mail_program, &ProducerInit::program);
+  return init != model.producer_inits.end() ? &*init : nullptr;
+}
+
 std::vector<Action> cue(const Model& model) {
   std::vector<Action> due = {action::StartProgram{3}};  // Program 3 is the mail worker.
   for (const Transaction& open : model.transactions) {

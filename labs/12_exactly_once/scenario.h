@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,17 @@ const ProducerInit* successor_with_new_id(const Model& model, const Transaction&
 // Whether the suspended program's successor uses another transactional id, as Kafka Streams does.
 // Only the group can then fence the suspended program.
 bool has_new_ids(const Model& model);
+
+// Two producers of different workers that have the same transactional id.
+struct SharedId {
+  const ProducerInit* first = nullptr;
+  const ProducerInit* second = nullptr;
+
+  [[nodiscard]] Message line() const;
+};
+std::optional<SharedId> shared_id(const Model& model);
+// Returns the first InitProducerId of the mail worker, or null.
+const ProducerInit* mail_producer(const Model& model);
 
 // Returns what the worker's sink topic must contain for the orders that the grader has written so
 // far.

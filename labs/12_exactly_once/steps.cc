@@ -1,4 +1,5 @@
 // Lab 12, the checks of its steps: a transaction counts only once it is committed.
+#include <algorithm>
 #include <array>
 
 #include "labs/12_exactly_once/outputs.h"
@@ -15,6 +16,17 @@ Finding output_is_committed(const Model& model) {
     }
   }
   return model.transactions.empty() ? not_reached({}) : lacking(msg("the run has no such commit"));
+}
+
+Finding ids_differ(const Model& model) {
+  if (const auto shared = exactly_once::shared_id(model)) {
+    return contradicted_by(shared->line());
+  }
+  const ProducerInit* mail = exactly_once::mail_producer(model);
+  const bool has_both =
+      mail != nullptr && std::ranges::count(model.producer_inits, exactly_once::suspended_program,
+                                            &ProducerInit::program) > 0;
+  return met_by(has_both ? Witness(*mail) : Witness());
 }
 
 Finding offset_is_past_the_input(const Model& model) {
@@ -42,6 +54,7 @@ Finding offset_is_past_the_input(const Model& model) {
 
 std::span<const StepCheck> exactly_once_step_checks() {
   static constexpr auto checks = std::to_array<StepCheck>({
+      {"own-ids", msgid("each worker has a transactional id of its own"), ids_differ},
       {"output-commits", msgid("a transaction with an output is committed"), output_is_committed},
       {"offset-commits", msgid("the transaction commits the offset to read next"),
        offset_is_past_the_input},
