@@ -37,7 +37,8 @@ std::optional<Holdup> shortest_holdup(const std::vector<ChargedOrder>& orders) {
 }
 
 // Returns the median time from the answer for a paid order to the next order's charge. That is the
-// normal pace of this worker on this machine.
+// normal pace of this worker on this machine. Returns 0 if each of these times has the length of a
+// pause, because that worker sleeps for every order.
 int64_t usual_holdup_us(const std::vector<ChargedOrder>& orders) {
   std::vector<int64_t> all;
   for (size_t i = 0; i + 1 < orders.size(); ++i) {
@@ -52,7 +53,35 @@ int64_t usual_holdup_us(const std::vector<ChargedOrder>& orders) {
     }
   }
   std::ranges::sort(all);
-  return all.empty() ? 0 : all[(all.size() - 1) / 2];
+  return all.empty() || all.front() >= shortest_pause_us ? 0 : all[(all.size() - 1) / 2];
+}
+
+// Returns the first order of the list `.last`, or null until a worker has charged it.
+const ChargedOrder* first_of_last_list(const Model& model,
+                                       const std::vector<ChargedOrder>& orders) {
+  const size_t place = model.run.list("orders").size() + model.run.list(".later").size();
+  return place < orders.size() && !orders[place].attempts.empty() ? &orders[place] : nullptr;
+}
+
+// Whether a worker has charged some order before that order was as old as a pause. One such order
+// clears the worker, however long crashes and a loaded machine have delayed the others.
+bool has_prompt_charge(const Model& model, const std::vector<ChargedOrder>& orders) {
+  const std::vector<Record> inputs = model.log("orders");
+  return std::ranges::any_of(orders, [&](const ChargedOrder& order) {
+    const int64_t written_us = inputs.at(static_cast<size_t>(order.offset)).timestamp_ms * 1000;
+    return !order.attempts.empty() &&
+           order.attempts[0].charge->arrived_us - written_us < shortest_pause_us;
+  });
+}
+
+// Whether the start that charged this order was already reading `orders` when the order came. A
+// restart then cannot explain a delay.
+bool was_awaited(const Model& model, const ChargedOrder& order) {
+  const Frame came = model.log("orders").at(static_cast<size_t>(order.offset)).frame;
+  return order.attempts[0].is_steady &&
+         std::ranges::any_of(model.fetches_from("orders"), [&](const Fetch& fetch) {
+           return fetch.incarnation == order.attempts[0].charge->incarnation && fetch.frame < came;
+         });
 }
 
 // Finds a worker that reads both topics, and that kept a new order waiting until it had made a
@@ -186,6 +215,22 @@ Finding failed_orders_step_aside(const Model& model) {
              retry->frame, shown(retry->value.value_or(""))),
          msg("the worker of orders must never sleep. Only the worker of retry waits")},
         true);
+  }
+  if (!has_prompt_charge(model, orders)) {
+    const ChargedOrder* late = first_of_last_list(model, orders);
+    if (late == nullptr) {
+      return not_reached(expected);
+    }
+    if (was_awaited(model, *late)) {
+      Finding finding = fail_with(
+          {expected,
+           msg("frame {} charges the new order {} only after a pause, like each order before it",
+               late->attempts[0].charge->frame, shown(late->value)),
+           msg("the worker of orders must never sleep. Wait only if SOURCE is retry")},
+          true);
+      finding.headline = msg("new orders wait for a pause, too");
+      return finding;
+    }
   }
   const auto holdup = shortest_holdup(orders);
   if (holdup && holdup->duration_us <

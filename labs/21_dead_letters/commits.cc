@@ -104,7 +104,9 @@ Finding no_order_is_skipped(const Model& model) {
              (write->is_committed() || write->incarnation == job.commit->incarnation);
     };
     if (std::ranges::any_of(job.order->writes, is_sent)) {
-      commits.push_back(*job.commit);
+      if (!job.order->refusal.empty()) {  // Only a failed order shows that none is skipped.
+        commits.push_back(*job.commit);
+      }
       continue;
     }
     const bool has_continued = has_gone_beyond(model, job, orders);

@@ -20,6 +20,7 @@
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/last_start.h"
 #include "labs/grader/verdict/terms.h"
 #include "labs/grader/verdict/undone_work.h"
 
@@ -30,7 +31,7 @@ constexpr const char* orders_group = "checkout";
 constexpr const char* retry_group = "checkout-retry";
 
 RunData make_data(uint64_t seed) {
-  RunData data{.lab = "21", .seed = seed, .lab_version = 4};
+  RunData data{.lab = "21", .seed = seed, .lab_version = 5};
   data.lists = make_order_lists(seed);
   data.topics = {{.name = "orders", .fill = "orders", .keyed = true, .secret = true},
                  {.name = "retry"},
@@ -312,6 +313,23 @@ Finding records_tell_their_past(const Model& model) {
   return pass_with(expected, {}, model.output("dead-letters"));
 }
 
+// Whether the grader has stopped a worker that had got this job, and never charged its order. The
+// broker kept that worker from nothing, so it was still in its pause.
+bool is_still_in_pause(const Model& model, const Job& job) {
+  std::vector<Fetch> fetches = model.fetches_from(job.topic);
+  std::erase_if(fetches, [&](const Fetch& fetch) { return !fetch.delivered(job.offset); });
+  if (!model.end || fetches.empty() || fetches.back().incarnation < 0) {
+    return false;
+  }
+  const int worker = fetches.back().incarnation;
+  const auto is_its_charge = [&](const Attempt& attempt) {
+    return attempt.charge->incarnation == worker;
+  };
+  return model.end->starts.at(static_cast<size_t>(worker)).idle &&
+         std::ranges::none_of(job.order->attempts, is_its_charge) &&
+         obstacle_of_last_start(model).empty();
+}
+
 Finding unfinished(const Model& model, const Job& job, const Message& expected) {
   Finding finding = fail_with({expected,
                                msg("no commit is past {} at offset {} of {}",
@@ -333,7 +351,12 @@ Finding unfinished(const Model& model, const Job& job, const Message& expected) 
            });
   };
   finding.advice = advice_for_unhandled(model, finding.advice);
-  if (std::ranges::any_of(job.order->writes, is_next)) {
+  if (job.topic == "retry" && is_still_in_pause(model, job)) {
+    finding.headline = msg("the worker of retry got an order, and did not charge it");
+    finding.advice =
+        msg("check the length of its pause, which must be one second. PAUSE_MS and a record's "
+            "timestamp are in milliseconds");
+  } else if (std::ranges::any_of(job.order->writes, is_next)) {
     finding.advice =
         msg("the work is done, but a restart would repeat it. Commit the record's "
             "offset plus one: {}",

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "broker/base/text.h"
+#include "labs/21_dead_letters/attempts.h"
 #include "labs/21_dead_letters/orders.h"
 #include "labs/21_dead_letters/rules.h"
 #include "labs/grader/verdict/step_checks.h"
@@ -69,16 +70,25 @@ bool is_right_header(const FailedCopy& copy, const std::string& name, const std:
   return name == "origin" ? value == copy.origin : value.contains(copy.refusal);
 }
 
+Message advice_on_header(const std::string& name) {
+  if (name == "attempts") {
+    return msg("Take the count from the record that you have read, or 0 if it has none, and add 1");
+  }
+  return name == "origin" ? msg("Set it for a record of orders, and copy it from a record of retry")
+                          : msg("Write the bank's latest answer into it");
+}
+
 Finding header_is_right(const Model& model, const std::string& name) {
   const std::vector<FailedCopy> copies = failed_copies(model);
   for (const FailedCopy& copy : copies) {
     const auto header = copy.headers.find(name);
     if (header == copy.headers.end()) {
-      return contradicted_by(msg("frame {}: a record in {} lacks it", copy.frame, copy.topic));
+      return contradicted_by(
+          msg("frame {}: a record in {} has no header {}", copy.frame, copy.topic, name));
     }
     if (!is_right_header(copy, name, header->second)) {
-      return contradicted_by(msg("frame {}: it is {} after attempt {}", copy.frame,
-                                 shown(header->second), copy.failures));
+      return contradicted_by(msg("frame {}: the header is {} after attempt {}. {}", copy.frame,
+                                 shown(header->second), copy.failures, advice_on_header(name)));
     }
   }
   return met_by(has_each_kind_of_failure(model) ? Witness(copies) : Witness());
@@ -97,7 +107,8 @@ Finding busy_order_is_given_up(const Model& model) {
 }  // namespace
 
 bool has_shown_the_retries(const Model& model) {
-  return busy_order_is_given_up(model).outcome == Outcome::Pass ||
+  return (busy_order_is_given_up(model).outcome == Outcome::Pass &&
+          !failed_orders_step_aside(model).is_unreached) ||
          header_is_right(model, "attempts").outcome == Outcome::Fail;
 }
 
