@@ -17,6 +17,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/random_line.h"
+#include "labs/grader/verdict/step_checks.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -56,20 +57,6 @@ std::string failed_lookup(const Model& model, const std::string& place) {
   const auto lookups = actions_of<action::LookupFailed>(model);
   const auto found = std::ranges::find(lookups, place, &action::LookupFailed::place);
   return found == lookups.end() ? "" : fmt::format(no_such_name, found->host);
-}
-
-std::vector<std::string> dialled_by(const Model& model, const std::string& place) {
-  std::vector<std::string> addresses;
-  for (const auto& [from, address] : actions_of<action::Dialled>(model)) {
-    if (from == place && std::ranges::count(addresses, address) == 0) {
-      addresses.push_back(address);
-    }
-  }
-  return addresses;
-}
-
-bool has_dialled(const Model& model, const std::string& place, const std::string& address) {
-  return std::ranges::count(dialled_by(model, place), canonical_address(address)) > 0;
 }
 
 // What is odd about a valid compose file, to be said behind what was seen.
@@ -118,6 +105,11 @@ Finding broker_starts(const Model& model) {
                    started != nullptr ? Witness(*started) : Witness(model.requests));
 }
 
+// Adds the edits that lead to the place's listener to the reason why its bootstrap address failed.
+Message bootstrap_advice(const Model& model, const std::string& place, const Message& why) {
+  return joined({why, missing_edits(model, place)}, "; ");
+}
+
 Failure bootstrap_failure(const Model& model, const std::string& place, const Message& expected) {
   const auto dialled = dialled_by(model, place);
   if (!dialled.empty()) {
@@ -128,11 +120,12 @@ Failure bootstrap_failure(const Model& model, const std::string& place, const Me
             msg("{} connects to {}, but no listener for clients received its request", place,
                 dialled[0]),
             model),
-        why.empty() ? msg("connect without TLS, and set {} to $CLIENT_ID", terms::client_id) : why};
+        why.empty() ? msg("connect without TLS, and set {} to $CLIENT_ID", terms::client_id)
+                    : bootstrap_advice(model, place, why)};
   }
   if (const std::string name = failed_lookup(model, place); !name.empty()) {
     return {expected, msg("{} looks up {}", place, message_in_text(name)),
-            why_unreachable(model, place, name)};
+            bootstrap_advice(model, place, why_unreachable(model, place, name))};
   }
   return {expected, msg("the program {} did not connect to any address", place),
           model.client == Client::FranzGo
@@ -200,16 +193,37 @@ Message forwarded_port(const Model& model, const std::string& place) {
   return {};
 }
 
+// Explains why the place got no address at all.
+Finding told_nothing(const Model& model, const std::string& place, const Message& expected) {
+  const std::vector<ClientListener> listeners = client_listeners(model);
+  const auto is_silent = [](const ClientListener& one) { return one.advertised.empty(); };
+  // Without KAFKA_ADVERTISED_LISTENERS, each listener advertises its own address.
+  if (!std::ranges::all_of(listeners, is_silent)) {
+    for (const Fact& request : from_place(model.requests, place)) {
+      const std::string& name = model.exchanges.at(request.frame - 1).listener;
+      const auto used = std::ranges::find(listeners, name, &ClientListener::name);
+      if (used != listeners.end() && is_silent(*used)) {
+        return fail_with({expected,
+                          msg("frame {}: {} uses the listener {}, which advertises no address",
+                              request.frame, place, name),
+                          msg("add an entry for {} to KAFKA_ADVERTISED_LISTENERS", name)},
+                         true);
+      }
+    }
+  }
+  return fail_with({expected, msg("the broker sent no Metadata response to {}", place),
+                    msg("does the program ask the broker for anything?")});
+}
+
 // A wrong address ends the run once the program has acted on it: one that sends without dialling
-// breaks the rule before this one. `advice` is for a host that works only in the other place.
+// breaks the rule before this one. `advice` is for a place that has no listener of its own yet.
 Finding told_well(const Model& model, const std::string& place, std::string_view other_host,
                   const Message& advice) {
   const auto addresses = from_place(advertised_addresses_of(model), place);
   const Message expected =
       msg("the program {} gets an advertised address that it can reach", place);
   if (addresses.empty()) {
-    return fail_with({expected, msg("the broker sent no Metadata response to {}", place),
-                      msg("does the program ask the broker for anything?")});
+    return told_nothing(model, place, expected);
   }
   const auto line_of = [](const AdvertisedAddress& told) {
     return msg("frame {}: listener {} advertises {}", told.frame, told.listener, told.address);
@@ -223,9 +237,10 @@ Finding told_well(const Model& model, const std::string& place, std::string_view
     const Message lookup =
         looked.empty() ? Message() : msg("{} looks up {}", place, message_in_text(looked));
     const Message saw = joined({forwarded_port(model, place), line_of(told), lookup}, "; ");
+    const Message edits = missing_edits(model, place);
     return fail_with({expected, with_compose_remarks(saw, model),
                       canonical_address(told.address).starts_with(other_host)
-                          ? advice
+                          ? (edits.empty() ? advice : edits)
                           : msg("check KAFKA_ADVERTISED_LISTENERS: {}", why)},
                      !looked.empty() || has_dialled(model, place, told.address));
   }
@@ -235,16 +250,29 @@ Finding told_well(const Model& model, const std::string& place, std::string_view
 Finding inside_is_told_well(const Model& model) {
   return told_well(
       model, "inside", "localhost:",
-      msg("inside, localhost is the program's own container. In inside.properties, use a "
-          "listener that advertises broker:PORT in KAFKA_ADVERTISED_LISTENERS. Clients "
-          "outside need their own listener").as_lesson("own-listener"));
+      msg("inside, localhost is the program's own container. In KAFKA_ADVERTISED_LISTENERS, let "
+          "its listener advertise the host broker")
+          .as_lesson("own-listener"));
 }
 
 Finding outside_is_told_well(const Model& model) {
   return told_well(
       model, "outside", "broker:",
-      msg("the name broker does not exist outside. The published port must lead to a listener of "
-          "its own, which advertises localhost with that port"));
+      msg("the name broker does not exist outside. The program there needs a listener of its own, "
+          "which advertises localhost in KAFKA_ADVERTISED_LISTENERS"));
+}
+
+Finding second_listener_exists(const Model& model) {
+  const Deed* listens = find_deed<action::Listens>(model);
+  if (listens == nullptr) {
+    return not_reached({});
+  }
+  if (client_listeners(model).size() < 2) {
+    return lacking(msg("KAFKA_LISTENERS has no second listener that clients can reach"));
+  }
+  return listener_for(model, "outside")
+             ? met_by(*listens)
+             : lacking(msg("no entry of KAFKA_ADVERTISED_LISTENERS has the host localhost"));
 }
 
 Finding orders_are_stored(const Model& model) {
@@ -314,10 +342,18 @@ constexpr Rule lab_rules[] = {
     {"03.7", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
+constexpr StepCheck lab_step_checks[] = {
+    {"second-listener", msgid("a second listener advertises localhost"), second_listener_exists},
+};
+
 }  // namespace
 
 LabCode listeners_lab() {
-  return {.id = "03", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 20};
+  return {.id = "03",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .idle_limit_s = 20,
+          .step_checks = lab_step_checks};
 }
 
 }  // namespace kraftlab

@@ -128,6 +128,9 @@ std::vector<Action> ContainerNet::deeds() const {
   for (const std::string& listener : split_at(',', written["listeners"])) {
     lines.emplace_back(action::Listens{std::string(kafka::trim(listener))});
   }
+  if (const std::string& advertised = written["advertised.listeners"]; !advertised.empty()) {
+    lines.emplace_back(action::Setting{"advertised.listeners", advertised});
+  }
   for (const PublishedPort& port : broker_.ports) {
     lines.emplace_back(
         action::Publishes{std::to_string(port.host), std::to_string(port.container)});

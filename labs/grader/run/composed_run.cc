@@ -45,6 +45,18 @@ Result<ComposeService> read_service(const fs::path& solution, const std::string&
   return service;
 }
 
+// Records the bootstrap.servers of PLACE.properties as a setting with the file's name. The file
+// belongs to the program, which may do without it, and which reports its own trouble with it.
+Result<> record_bootstrap(const fs::path& file, const fs::path& folder) {
+  const auto properties = learner_text(file).and_then(kafka::parse_properties);
+  const std::string servers =
+      properties ? kafka::to_config_map(*properties)["bootstrap.servers"] : "";
+  if (!servers.empty()) {
+    TRY(add_deed(folder, action::Setting{file.filename().string(), servers}));
+  }
+  return {};
+}
+
 Result<RunBroker> start_theirs(const KafkaEngine& engine, const fs::path& folder,
                                const ContainerNet& net) {
   auto kafka = TRY(start_apache_kafka(engine, folder));
@@ -126,6 +138,7 @@ Result<RunEnd> run_composed(const RunPlan& plan, RunData data, const fs::path& f
     TRY(add_deed(folder, deed));
   }
   for (Environment& act : data.acts) {
+    TRY(record_bootstrap(plan.solution / (act.at("PLACE") + ".properties"), folder));
     act.merge(net.environment(act.at("PLACE")));
     act["LD_PRELOAD"] = library.path();
   }
