@@ -121,6 +121,9 @@ std::vector<StepState> stored_states(const std::vector<LabStep>& steps, const Pr
   }
   if (states.empty()) {
     states.assign(steps_done_in_release_0_6(steps, progress, lab), StepState::Done);
+  } else if (states.back() == StepState::Done && progress.passed(lab)) {
+    // A later release may split a lab's last step. Whoever has passed the lab has done all parts.
+    states.resize(steps.size(), StepState::Done);
   }
   states.resize(steps.size());
   return states;
