@@ -244,6 +244,7 @@ Finding forecast_is_right(const Model& model) {
       return;
     }
     const int64_t offset = is_visits ? start : end;
+    finding.headline = msg("the forecast for {} is wrong", *record.key);
     finding.saw = msg("frame {}: the forecast for {} is {}; on day 9 it was {}", record.frame,
                       *record.key, words_for(record.value), offset);
     if (record.value == std::to_string(offset - 1) || record.value == std::to_string(offset + 1)) {
@@ -257,6 +258,8 @@ Finding forecast_is_right(const Model& model) {
           msg("compaction removes records, and the others keep their offsets. The next record gets "
               "the offset that it would get without compaction");
     }
+    finding.advice =
+        msg("each run has other files, so calculate the offset from them: {}", finding.advice);
   });
 }
 
