@@ -17,18 +17,6 @@ namespace {
 constexpr int64_t return_us_max =
     3'000'000;  // A reader may look at the end of the log first. It has this long to go back.
 
-constexpr Term no_reset{.usual = "auto.offset.reset=error",
-                        .kafka_python = "auto_offset_reset='none'",
-                        .franz_go = "kgo.ConsumeResetOffset(kgo.NoResetOffset())",
-                        .java = "auto.offset.reset=none"};
-
-Message repair_advice() {
-  return msg(
-      "With {}, the reader gets an error when its offset no longer exists. Then read again from "
-      "offset 0, and skip the clicks that you have copied",
-      no_reset);
-}
-
 // Returns the reader's Fetch requests to broker 2 that skip the first early click.
 std::vector<Fetch> skipping_fetches(const Model& model) {
   const int64_t kept = fetched(model, clicks_topic);
@@ -49,17 +37,18 @@ Finding not_resumed(const Model& model, const Message& expected) {
          msg("frame {}: it continues at offset {}, and skips {}", skips[0].frame, skips[0].offset,
              shown(early_clicks(model).at(0).value.value_or(""))),
          msg("new clicks arrived before the reader noticed the loss, so the end of the log is too "
-             "far. {}",
-             repair_advice()),
+             "far. Go back to offset 0 instead, and skip the values that you have copied"),
          death_line(model)},
         is_over || skips.back().arrived_us > skips[0].arrived_us + return_us_max);
   }
   const bool has_ended = find_program(model, reader_act, ProgramState::Is::Ended) != nullptr;
+  const Message repair =
+      msg("if the client reports an error about its offset, it waits for your decision. Go back to "
+          "offset 0 then, and skip the values that you have copied");
   return fail_with(
       {expected, msg("the reader did not continue at broker 2"),
-       has_ended
-           ? msg("the reader ended, but has to run until the grader stops it. {}", repair_advice())
-           : repair_advice(),
+       has_ended ? msg("the reader ended, but has to run until the grader stops it; {}", repair)
+                 : repair,
        death_line(model)},
       is_over);
 }
@@ -82,6 +71,14 @@ bool was_read(const Model& model, const std::optional<std::string>& value, int64
              return fetch.node == click.node && fetch.by_program() && fetch.topic == clicks_topic &&
                     fetch.delivered(click.offset) && fetch.handled_us <= until_us;
            });
+  });
+}
+
+// Whether the reader has copied the day's last click, and has had time to copy the earlier ones.
+bool has_copied_to_the_end(const Model& model) {
+  const std::string& last = model.run.list("clicks-afternoon").back();
+  return std::ranges::any_of(model.output(seen_topic), [&](const Record& copy) {
+    return copy.value == last && is_recorded_by_all(model, copy.arrived_us);
   });
 }
 
@@ -143,10 +140,14 @@ Finding check_copies(const Model& model, const Message& expected) {
     }
   }
   const auto diagnose = [&](const Difference& missing, Finding& finding) {
-    if (resumed_at(model) && was_read(model, wanted.records[missing.index].value, INT64_MAX)) {
+    const std::optional<std::string>& value = wanted.records[missing.index].value;
+    if (resumed_at(model) && was_read(model, value, INT64_MAX)) {
+      finding.headline = msg("the reader skipped clicks of the new leader");
+      finding.saw = msg("the reader got {} from clicks, but did not copy it to seen",
+                        shown(value.value_or("")));
       finding.advice =
-          msg("a Fetch delivered this click. New clicks reuse the offsets of the lost ones, so "
-              "recognize a copied click by its value")
+          msg("new clicks reuse the offsets of the lost ones, so do not skip a click because of "
+              "its offset")
               .as_lesson("reused-offsets");
     } else if (!diagnose_unread(model, clicks_topic, finding) ||
                !model.fetches_from(clicks_topic).empty()) {
@@ -154,7 +155,8 @@ Finding check_copies(const Model& model, const Message& expected) {
     }
   };
   Finding finding = check_topic(model, wanted, expected, diagnose, {Difference::Kind::Missing});
-  finding.final = finding.outcome == Outcome::Fail && act_is_over(model, reader_act);
+  finding.final = finding.outcome == Outcome::Fail &&
+                  (act_is_over(model, reader_act) || has_copied_to_the_end(model));
   return finding;
 }
 

@@ -27,11 +27,11 @@ using namespace unclean_election;
 
 constexpr const char* question_name = "clicks_survive_up_to";
 constexpr const char* policy_name = "unclean.leader.election.enable";
-
+constexpr const char* min_isr_setting = "min.insync.replicas";
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "14", .seed = seed};
+  RunData data{.lab = "14", .seed = seed, .lab_version = 2};
   auto fill = [&](const std::string& list, const std::string& what) {
     const uint64_t count = make.number(8, 14);
     for (uint64_t i = 0; i < count; ++i) {
@@ -67,10 +67,36 @@ Finding nothing_else_changes(const Model& model) {
       model, {.writes = topics, .manages = topics, .commits = {clicks_topic}}, policy_name);
 }
 
+// Returns a failure if the leader has refused a record of noon, when it is alone in the ISR.
+std::optional<Finding> refused_at_noon(const Model& model, const char* topic) {
+  const std::vector<Record> sent = model.sent(topic);
+  const auto refused = std::ranges::find_if(sent, lacked_replicas);
+  if (refused == sent.end()) {
+    return std::nullopt;
+  }
+  const bool is_in_file = model.config_of(topic)[min_isr_setting].empty() &&
+                          !cluster_setting(model, min_isr_setting).empty();
+  Finding finding = fail_with(
+      {msg("{} accepts records while only broker 1 is in sync", topic),
+       msg("frame {}: {} got {}", refused->frame, shown(refused->value.value_or("")),
+           kafka::name(static_cast<kafka::ErrorCode>(refused->error))),
+       msg("min.insync.replicas=2 prevents a loss by refusing writes, but this shop must keep "
+           "writing with one broker. Remove that setting from {}",
+           is_in_file ? verbatim("cluster.properties") : msg("your program's commands")),
+       {},
+       {as_found(*refused)}},
+      true);
+  finding.headline = msg("{} refused records because of min.insync.replicas", topic);
+  return finding;
+}
+
 Finding ledger_is_not_unclean(const Model& model) {
   const Message expected =
       msg("no unclean election for ledger: only a replica with all bookings may lead it");
   if (const auto refused = refused_settings(model, expected)) {
+    return *refused;
+  }
+  if (const auto refused = refused_at_noon(model, ledger_topic)) {
     return *refused;
   }
   const Message for_all =
@@ -116,17 +142,22 @@ Finding ledger_is_not_unclean(const Model& model) {
 
 Finding clicks_go_on(const Model& model) {
   const Message expected = msg("clicks has a leader while broker 1 is dead");
+  if (const auto refused = refused_at_noon(model, clicks_topic)) {
+    return *refused;
+  }
   const auto election = election_of(model, clicks_topic);
-  if (!election || election->leader == follower_id) {
-    // The first release recorded no elections.
-    const Frame frame =
-        election ? election->after_frame : resumed_at(model).value_or(Fetch{}).frame;
+  if (!election) {
+    return not_reached(expected);
+  }
+  if (election->leader == follower_id) {
+    const Frame frame = election->after_frame;
     return pass_with(expected, msg("after frame {}, broker 2 leads {}", frame, clicks_topic),
                      frame);
   }
   Message advice =
       msg("broker 2 has a replica, but it is not in sync, so it cannot lead. This topic may "
-          "lose records: allow an unclean election for it, in STEP=morning")
+          "lose records: in run, set {}=true for it when STEP is morning",
+          policy_name)
           .as_lesson("unclean-election");
   for (const AdminChange& change : model.changes) {
     if (change.api == kafka::ApiKey::AlterConfigs && change.error > 0) {
@@ -143,12 +174,6 @@ Finding clicks_go_on(const Model& model) {
 
 Finding check_sent(const Model& model, const SteppedTopic& wanted, const Message& expected) {
   Finding finding = check_steps(model, wanted, expected);
-  const auto refused = std::ranges::find_if(model.records, lacked_replicas);
-  if (finding.outcome == Outcome::Fail && refused != model.records.end()) {
-    finding.advice =
-        msg("at noon, only broker 1 is in sync. This lab needs min.insync.replicas=1 for {}",
-            refused->topic);
-  }
   finding.fault = finding.outcome == Outcome::Fail ? death_line(model) : Message();
   return finding;
 }
@@ -206,7 +231,7 @@ Message truncation_line(const Model& model) {
 }
 
 Finding loss_is_understood(const Model& model) {
-  const Message expected = msg("the right answer to {}", question_name);
+  const Message expected = msg("a prediction of which clicks survive");
   const auto resumed = resumed_at(model);
   if (!resumed || find_deed<action::RestartNode>(model) == nullptr) {
     return not_reached(expected);
@@ -222,21 +247,27 @@ Finding loss_is_understood(const Model& model) {
   if (answer == "fetched") {
     return pass_with(expected, shown_by, *resumed);
   }
-  Finding wrong = fail_with(
-      {expected,
-       answer.empty() ? msg("{}. answers.txt says nothing", shown_by)
-                      : msg("{}. answers.txt says {}", shown_by, shown(answer)),
-       answer == "log_end" || answer == "high_watermark"
-           ? msg("when a leader dies, a record survives only if another replica has fetched it")
-           : msg("answer with one of the words log_end, high_watermark and fetched"),
-       death_line(model)},
-      true);
+  Finding wrong =
+      fail_with({expected,
+                 answer.empty() ? msg("answers.txt has no answer")
+                                : msg("answers.txt says {}", shown(answer)),
+                 msg("in answers.txt, write log_end, high_watermark or fetched after {}=",
+                     question_name)},
+                true);
+  if (answer == "log_end" || answer == "high_watermark") {
+    wrong = pass_with(expected, shown_by, *resumed);
+    wrong.advice =
+        msg("you predicted that the acknowledged clicks survive, but only the {} of {} that broker "
+            "2 had fetched did. A leader that is alone in the ISR moves its high watermark "
+            "without a second copy",
+            fetched(model, clicks_topic), all);
+  }
   wrong.question = question_name;
   return wrong;
 }
 
 constexpr Rule lab_rules[] = {
-    {"14.1", msgid("the ledger allows no unclean election"),
+    {"14.1", msgid("the ledger takes bookings, and allows no unclean election"),
      msgid("the ledger allowed an election that loses records"),
      msgid("With unclean.leader.election.enable, a replica that is not in sync may lead. It\n"
            "starts a new epoch at the end of its own log. When the old leader is back, it\n"
@@ -265,7 +296,7 @@ constexpr Rule lab_rules[] = {
            "all bookings."),
      ledger_is_whole},
     {"14.6", msgid("prediction: what survives an unclean election"),
-     msgid("answers.txt does not say which clicks survived"),
+     msgid("answers.txt does not predict which clicks survive"),
      msgid("All in-sync replicas have the records up to the high watermark. If the leader is\n"
            "the only one in sync, the high watermark is the end of its own log. It says\n"
            "nothing about the other replicas."),

@@ -35,8 +35,7 @@ std::optional<Leadership> election_of(const Model& model, std::string_view topic
 // Describes the cut and the kill for a finding. Empty until broker 1 is dead.
 Message death_line(const Model& model);
 
-// Returns the early clicks, which the grader wrote to broker 2 while the reader was suspended. Runs
-// of earlier releases have none.
+// Returns the early clicks, which the grader wrote to broker 2 while the reader was suspended.
 std::vector<Record> early_clicks(const Model& model);
 
 // Returns the reader's first Fetch from broker 2 that skips no click. It counts even before its
