@@ -10,27 +10,21 @@
 #include <algorithm>
 #include <utility>
 
+#include "labs/15_quorum/reports.h"
 #include "labs/15_quorum/schedule.h"
+#include "labs/grader/language/client.h"
 #include "labs/grader/model/quorum_view.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/cluster_checks.h"
-#include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
-#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
 using namespace quorum_runbook;
 
-constexpr Term describe_quorum{
-    .usual = "kafka-metadata-quorum.sh --bootstrap-server $BOOTSTRAP describe --status",
-    .kafka_python = "admin.describe_metadata_quorum()",
-    .aiokafka = "kafka-metadata-quorum.sh --bootstrap-server $BOOTSTRAP describe --status",
-    .franz_go = "kmsg.NewPtrDescribeQuorumRequest()",
-    .java = "admin.describeMetadataQuorum()"};
 constexpr Term create_topic{.usual = "kafka-topics.sh --create",
                             .confluent_kafka = "admin.create_topics()",
                             .kafka_python = "admin.create_topics()",
@@ -39,7 +33,7 @@ constexpr Term create_topic{.usual = "kafka-topics.sh --create",
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "15", .seed = seed};
+  RunData data{.lab = "15", .seed = seed, .lab_version = 2};
   for (const char* step : step_names) {
     data.acts.push_back({{"STEP", step}, {"TOPIC", fmt::format("during-{}", make.word(7))}});
     data.lists["steps"].push_back(fmt::format("{} {}", step, data.acts.back().at("TOPIC")));
@@ -54,198 +48,37 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-Message deed_message(const Deed& deed) {
-  if (const auto cut = action_in<action::CutNode>(deed)) {
-    return msg("cut {}", cut->node);
-  }
-  if (const auto kill = action_in<action::KillNode>(deed)) {
-    return msg("kill {}", kill->node);
-  }
-  if (const auto restart = action_in<action::RestartNode>(deed)) {
-    return msg("restart {}", restart->node);
-  }
-  return action_in<action::HealAll>(deed) ? msg("heal") : verbatim(deed.text);
-}
-
-Message trouble_line(const Model& model) {
-  std::vector<Message> deeds;
-  for (const Deed& deed : model.deeds) {
-    if (!is_one_of<action::Answer, action::Setting>(parse_action(deed.text))) {
-      deeds.push_back(msg("{} (after frame {})", deed_message(deed), Frame{deed.after_frame}));
-    }
-  }
-  return joined(deeds, ", ");
-}
-
-// Empty until each step has its report.
-std::vector<Record> all_reports(const Model& model) {
-  const std::vector<Record> reports = reports_of(model);
-  return reports.size() == step_names.size() ? reports : std::vector<Record>{};
-}
-
-std::vector<QuorumLookup> lookups_in(const Model& model, const Step& step) {
-  std::vector<QuorumLookup> lookups = quorum_lookups(model);
-  std::erase_if(lookups, [&](const Fact& lookup) { return !step.contains(lookup); });
-  return lookups;
-}
-
-// The grader causes no election during a step. If there is one, the machine was too busy.
-bool lacked_quorum(const Model& model, const Step& step) {
-  return step.name == step_names[two_dead] ||
-         quorum_was_interrupted(model, broker_id, act_started_us(model, step.act), step.ended_us());
-}
-
-Failure why_no_report(const Model& model, const Step& step, const Message& expected) {
-  const Message send = msg("send the value \"{} leader=N\" (or leader=none) to events", step.name);
-  Failure failure{
-      expected,
-      msg("step {}: {}", step.name,
-          msg("there is no report: no record of events begins with the name of the step")),
-      send, trouble_line(model)};
-  const auto other = std::ranges::find_if(
-      model.records, [&](const Record& record) { return step.contains(record); });
-  if (const Message misspelling = misspelling_of(model, events_topic); !misspelling.empty()) {
-    failure.saw = misspelling;
-    failure.advice = msg("correct the topic's name: it is {}", events_topic);
-  } else if (other != model.records.end()) {
-    failure.saw = msg("{}; frame {} sent {} to {}", failure.saw, other->frame,
-                      shown(other->value.value_or("")), shown(other->topic));
-  } else if (step.name == step_names[two_dead]) {
-    failure.advice =
-        find_program(model, step.act, ProgramState::Is::Ended) != nullptr
-            ? msg("without a majority, requests fail or time out. Handle that error, and still send "
-                  "the report")
-            : msg("the runbook was still waiting. Give each request a timeout of about 5 seconds");
-  } else if (model.client != Client::Shell && model.client != Client::Unknown) {
-    failure.advice = msg("{}. Call {} before the program ends", send, terms::flush);
-  }
-  return failure;
-}
-
-Finding quorum_is_asked(const Model& model) {
-  const Message expected =
-      msg("in each step, the runbook asks for the quorum (DescribeQuorum), and then sends its "
-          "report to the topic events");
-  if (const auto refused = refused_settings(model, expected)) {
-    return *refused;
-  }
-  for (const Step& step : steps_begun(model)) {
-    if (!step.report) {
-      return fail_with(why_no_report(model, step, expected), act_is_over(model, step.act));
-    }
-    if (step.report->arrived_us < step.began_us) {
-      return fail_with({expected,
-                        msg("frame {}: {} was sent before its step", step.report->frame,
-                            shown(*step.report->value)),
-                        msg("in each step, send only the report of that step, once")},
-                       true);
-    }
-    if (lookups_in(model, step).empty()) {
-      return fail_with({expected,
-                        msg("step {}: {}", step.name,
-                            msg("frame {}: the report is {}, but nobody had asked for the quorum",
-                                step.report->frame, shown(*step.report->value))),
-                        msg("in each step, ask with {}. Use a timeout: without a majority, the "
-                            "answer may not come",
-                            describe_quorum),
-                        trouble_line(model)},
-                       true);
-    }
-  }
-  return pass_with(expected, msg("{} reports", step_names.size()), all_reports(model));
-}
-
-std::optional<Failure> false_report(const Model& model, const Step& step, const Message& expected) {
-  const Record& report = *step.report;
-  const std::string words = step.name + " leader=";
-  const QuorumEpoch epoch = quorum_epoch_at(model, report.arrived_us);
-  const bool is_down = step.name == step_names[two_dead];
-  const std::string truth = words + (is_down ? "none" : std::to_string(epoch.leader));
-  std::vector<QuorumLookup> answers = lookups_in(model, step);
-  const auto refused = std::ranges::find_if(answers, [](const Fact& one) { return one.error > 0; });
-  const Message no_leader =
-      refused != answers.end()
-          ? msg("frame {}: DescribeQuorum got {}. Ask for partition 0 of __cluster_metadata",
-                refused->frame, kafka::name(static_cast<kafka::ErrorCode>(refused->error)))
-          : msg("the report came before the answer to DescribeQuorum. Wait longer for it");
-  std::erase_if(answers, [&](const QuorumLookup& one) {
-    return one.leader < 0 || one.handled_us > report.arrived_us;
-  });
-  const bool is_as_told = !is_down && std::ranges::any_of(answers, [&](const QuorumLookup& one) {
-    return report.value == words + std::to_string(one.leader);
-  });
-  if (is_as_told || (report.value == words + "none" && lacked_quorum(model, step))) {
-    return std::nullopt;
-  }
-  return Failure{
-      expected,
-      msg("frame {}: the report is {}; {}", report.frame, shown(*report.value),
-          is_down ? msg("two of three controllers are dead, and nobody leads")
-                  : msg("the quorum was led by controller {} (since frame {}, epoch {})",
-                        epoch.leader, epoch.frame, epoch.epoch)),
-      is_down ? msg("if no answer names a leader, send exactly {}", shown(truth))
-      : answers.empty()
-          ? no_leader
-          : msg("take only the number of LeaderId from this step's answer: send exactly {}",
-                shown(truth)),
-      trouble_line(model),
-      {as_found(report)}};
-}
-
-Finding leader_is_named(const Model& model) {
-  const Message expected =
-      msg("each report names the leading controller, or none if there was none");
-  ExpectedTopic wanted{events_topic};
-  for (const Step& step : steps_begun(model)) {
-    if (!step.report) {
-      continue;  // rule 1 has said so
-    }
-    if (const auto failure = false_report(model, step, expected)) {
-      return fail_with(*failure, true);
-    }
-    wanted.records.push_back({step.report->value});
-  }
-  const Finding surplus =
-      check_no_surplus(model, wanted, msg("events has one report for each step"),
-                       msg("in each step, send only the report of that step, once"));
-  return surplus.outcome == Outcome::Fail
-             ? surplus
-             : pass_with(expected, msg("{} reports are right", step_names.size()),
-                         all_reports(model));
-}
-
 // One prediction of answers.txt against what the run has shown.
 struct Prediction {
   std::string name;
   std::string truth;
   Frame frame;
   Message shown_by;
-  Message advice;
+  Message correction;  // Explains a wrong answer, which does not fail the lab.
 };
 
 // None is judged before the last report: the verdict is to judge all of them.
 Finding hold_against(const Model& model, const Prediction& prediction) {
-  const Message expected = msg("the right answer to {}", prediction.name);
+  const Message expected = msg("an answer to each question in answers.txt");
   if (all_reports(model).empty()) {
     return not_reached(expected);
   }
   const std::string answer = answers_of(model)[prediction.name];
-  Finding finding =
-      pass_with(expected, msg("{} is right. {}", answer, prediction.shown_by), prediction.frame);
-  if (answer != prediction.truth) {
-    const bool is_readable =
-        prediction.truth == "0"
-            ? !answer.empty() && answer.find_first_not_of("0123456789") == answer.npos
-            : answer == "yes" || answer == "no";
+  const bool wants_number = prediction.truth == "0";
+  const bool is_readable =
+      wants_number ? !answer.empty() && answer.find_first_not_of("0123456789") == answer.npos
+                   : answer == "yes" || answer == "no";
+  Finding finding = pass_with(expected, prediction.shown_by, prediction.frame);
+  if (!is_readable) {
     finding = fail_with(
         {expected,
-         answer.empty()
-             ? msg("answers.txt has no {}. {}", prediction.name, prediction.shown_by)
-             : msg("answers.txt says {}. {}", prediction.name + "=" + answer, prediction.shown_by),
-         is_readable
-             ? prediction.advice
-             : msg("answer as the question in answers.txt says: with a digit, or with yes or no")},
+         answer.empty() ? msg("answers.txt has no answer")
+                        : msg("answers.txt says {}", shown(answer)),
+         wants_number ? msg("in answers.txt, write a number after {}=", prediction.name)
+                      : msg("in answers.txt, write yes or no after {}=", prediction.name)},
         true);
+  } else if (answer != prediction.truth) {
+    finding.advice = prediction.correction;
   }
   finding.question = prediction.name;
   return finding;
@@ -263,8 +96,8 @@ Finding majority_is_understood(const Model& model) {
                               msg("Frame {}: with two of three controllers, one got the vote of "
                                   "the other and led. With one of three, nobody led",
                                   frame),
-                              msg("a leader needs the votes of a majority: more than half of all "
-                                  "voters, dead ones included. What is a majority of 2?")});
+                              msg("a quorum of two survives no death. A leader needs the votes of "
+                                  "more than half of all voters, dead ones included")});
 }
 
 Finding producing_goes_on(const Model& model) {
@@ -274,8 +107,8 @@ Finding producing_goes_on(const Model& model) {
       {"producing_without_quorum", "yes", report.frame,
        msg("Frame {}: two controllers were dead, and the broker stored {} at offset {}",
            report.frame, shown(report.value.value_or("")), report.offset),
-       msg("records go from the producer to the broker that leads the partition. The controllers "
-           "decide which broker that is, but do not handle the records")});
+       msg("a producer can still write without a majority. The controllers decide which broker "
+           "leads a partition, but do not handle its records")});
 }
 
 Finding deciding_stops(const Model& model) {
@@ -319,8 +152,8 @@ Finding deciding_stops(const Model& model) {
       model,
       {"topics_created_without_quorum", "no", without_quorum,
        msg("Frame {}: two controllers were dead, and the topic was not created", without_quorum),
-       msg("a topic is a record in the metadata log. It exists once a majority of the controllers "
-           "has it")});
+       msg("no topic can be created without a majority. A topic is a record in the metadata log, "
+           "and exists once a majority of the controllers has that record")});
 }
 
 Finding isolated_leader_is_powerless(const Model& model) {
@@ -330,8 +163,8 @@ Finding isolated_leader_is_powerless(const Model& model) {
       model, {"isolated_leader_decides", "no", next.frame,
               msg("Frame {}: controller {} was cut off, and controller {} led in epoch {}",
                   next.frame, before.leader, next.leader, next.epoch),
-              msg("a record is committed once a majority of the controllers has fetched it. No "
-                  "node can fetch from a cut-off leader")});
+              msg("an isolated leader decides nothing. A decision counts once a majority of the "
+                  "controllers has it, and nobody can fetch it from that leader")});
 }
 
 Finding nothing_else_changes(const Model& model) {
@@ -343,7 +176,7 @@ Finding nothing_else_changes(const Model& model) {
 }
 
 constexpr Rule lab_rules[] = {
-    {"15.1", msgid("the runbook asks who leads, in each step"),
+    {"15.1", msgid("the runbook asks who leads, and sends a report"),
      msgid("the runbook did not ask and report in every step"),
      msgid("When a cluster has a problem, the first question is: does the quorum have a\n"
            "leader? The controllers know the answer. The request is DescribeQuorum (API key\n"
@@ -355,12 +188,12 @@ constexpr Rule lab_rules[] = {
            "(API key 53). Only the leader answers DescribeQuorum. This rule compares each\n"
            "report with the answers that the runbook got in that step."),
      leader_is_named},
-    {"15.3", msgid("prediction: how many of two voters may fail"),
-     msgid("answers.txt does not say how many failures two voters survive"),
-     msgid("A majority is more than half of all voters, dead ones included: 2 of 2, 2 of 3,\n"
-           "3 of 4, 3 of 5. So a quorum of two survives no failure. A quorum of four\n"
-           "survives one, like a quorum of three."),
-     majority_is_understood},
+    {"15.3", msgid("the runbook also reports without a majority, and after it"),
+     msgid("the runbook did not report the outage, or its end"),
+     msgid("Without a majority, the broker has no controller to which it could forward a\n"
+           "request. It keeps trying, so the client gets no response. A runbook is needed\n"
+           "most at that moment: it must limit each wait, and report that nobody leads."),
+     outage_is_reported, true},
     {"15.4", msgid("prediction: producing without a majority"),
      msgid("answers.txt does not say what producing did without a majority"),
      msgid("The broker that leads a partition stores the records and answers the producer.\n"
@@ -381,13 +214,19 @@ constexpr Rule lab_rules[] = {
            "it, so it commits nothing. The others elect a new leader in a higher epoch, and\n"
            "reject the old leader's requests."),
      isolated_leader_is_powerless},
-    {"15.7", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
+    {"15.7", msgid("prediction: how many of two voters may fail"),
+     msgid("answers.txt does not say how many failures two voters survive"),
+     msgid("A majority is more than half of all voters, dead ones included: 2 of 2, 2 of 3,\n"
+           "3 of 4, 3 of 5. So a quorum of two survives no failure. A quorum of four\n"
+           "survives one, like a quorum of three."),
+     majority_is_understood},
+    {"15.8", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode quorum_lab() {
-  return {.id = "15", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 65,
+  return {.id = "15", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 20,
           .trial_cue = [](const Model& model) { return acts_in_turn(model); }};
 }
 
