@@ -43,6 +43,7 @@ Result<LabFiles> load_lab(const fs::path& folder) {
   lab.time_limit_s = table["time_limit_s"].value_or(lab.time_limit_s);
   lab.proved = text_of(table, "proved");
   lab.starter = text_of(table, "starter");
+  lab.prefers_starter = table["prefers_starter"].value_or(false);
   lab.folder = folder;
   if (const toml::table* rules = table["rules"].as_table()) {
     for (const auto& [id, row] : *rules) {

@@ -35,6 +35,7 @@ struct LabFiles {
   std::string starter = {};  // for a learner without a language; empty: sh, or else python
   std::string declaration = {};  // of a declarative lab: its lab.toml as JSON
   int stages = 0;                // that it declares
+  bool prefers_starter = false;  // Whether `starter` also comes before the learner's language.
 
   std::string work_name() const { return id + "-" + name; }
 };

@@ -124,6 +124,9 @@ std::string starter_for(const Places& places, const Progress& progress, const La
     wanted = {progress.starter(lab.id), starter_in_folder(work)};
   }
   const std::vector<std::string> available = starters_of(lab);
+  if (lab.prefers_starter) {
+    wanted.push_back(lab.starter);
+  }
   wanted.append_range(preferred);
   wanted.insert(wanted.end(), {lab.starter, "sh", "python"});
   wanted.append_range(available);
