@@ -53,6 +53,56 @@ const AdminChange* move_of(const Model& model, const std::string& topic) {
   return found != model.changes.end() ? &*found : nullptr;
 }
 
+bool is_reassignment(const AdminChange& change) {
+  return change.api == ApiKey::AlterPartitionReassignments && change.took_effect();
+}
+
+// Returns the program's last request of this kind between the two frames, or frame 0.
+Frame last_check(const Model& model, ApiKey api, uint64_t after, uint64_t until) {
+  Frame last;
+  for (const Exchange& exchange : model.exchanges) {
+    if (exchange.frame > after && exchange.frame <= until &&
+        static_cast<ApiKey>(exchange.header.api_key) == api &&
+        model.fact_of(exchange).by_program()) {
+      last = Frame{exchange.frame};
+    }
+  }
+  return last;
+}
+
+// Says why the script stopped the old broker during the move.
+Message advice_for_unfinished_move(const Model& model, const Deed& stop) {
+  uint64_t moved = 0;
+  for (const AdminChange& change : model.changes) {
+    if (is_reassignment(change) && change.frame.number <= stop.after_frame) {
+      moved = change.frame.number;
+    }
+  }
+  const Frame check =
+      last_check(model, ApiKey::ListPartitionReassignments, moved, stop.after_frame);
+  return check.number == 0
+             ? msg("--execute only begins the move, and no --verify reached the cluster before "
+                   "the stop. If your script has one, it failed: read its error in the output")
+             : msg("the script went on although its last --verify (frame {}) had found a move. "
+                   "Go on only when no line says \"still in progress\"",
+                   check);
+}
+
+// Says why the script stopped a broker while a replica was behind.
+Message advice_for_early_stop(const Model& model, const Deed& before, const Deed& stop) {
+  const uint64_t check = std::max(
+      last_check(model, ApiKey::Metadata, before.after_frame, stop.after_frame).number,
+      last_check(model, ApiKey::DescribeTopicPartitions, before.after_frame, stop.after_frame)
+          .number);
+  return check == 0
+             ? msg("a running process is not yet in sync, and no --describe reached the cluster "
+                   "before this stop. If your script has one, it failed: read its error in the "
+                   "output")
+             : msg("the script asked (frame {}), but went on while a replica was not yet in sync. "
+                   "Go on only when --under-replicated-partitions prints nothing",
+                   Frame{check});
+}
+
 Finding new_broker_gets_replicas(const Model& model) {
   const int newcomer = variable(model, "NEW_BROKER");
   const Message expected = msg("a reassignment of each topic gives broker {} replicas", newcomer);
@@ -68,8 +118,10 @@ Finding new_broker_gets_replicas(const Model& model) {
       return left_out(
           model, {.expected = expected,
                   .saw = msg("no reassignment moves {} to broker {}", topic.name, newcomer),
-                  .advice = msg("a new broker gets no existing partition by itself. List "
-                                "the topics, and move all with kafka-reassign-partitions.sh")});
+                  .advice = std::ranges::any_of(model.changes, is_reassignment)
+                                ? msg("the plan must list every topic, and name the new broker")
+                                : msg("a new broker gets no existing partition by itself. A move "
+                                      "begins when the cluster gets the plan, with --execute")});
     }
     moves.push_back(*move);
   }
@@ -161,8 +213,7 @@ Finding old_broker_retires(const Model& model) {
            .saw = msg("broker {} stops after frame {}, and {} has the replicas {}", old,
                       Frame{last->deed.after_frame}, wrong->partition, listed(wrong->replicas)),
            .advice = is_moving
-                         ? msg("--execute only begins the move. Repeat --verify until no "
-                               "partition is still in progress")
+                         ? advice_for_unfinished_move(model, last->deed)
                          : msg("give each partition the three other brokers as its replicas")},
           true);
     }
@@ -174,13 +225,11 @@ Finding brokers_restart_in_turn(const Model& model) {
   const Message expected =
       msg("each of the three brokers restarts, and stops only when all replicas are in sync");
   const auto is_behind = [](const Placement& one) { return one.in_sync != one.replicas; };
-  const Message advice =
-      msg("a running process is not yet in sync. Wait until kafka-topics.sh "
-          "--describe --under-replicated-partitions prints nothing");
   std::set<int> waiting = {1, 2, 3, 4};
   waiting.erase(variable(model, "OLD_BROKER"));
   const std::set<int> staying = waiting;
   const auto steps = steps_of(model);
+  const Step* previous = steps.data();
   for (const Step& step : steps) {
     if (const auto behind = std::ranges::find_if(step.before, is_behind);
         behind != step.before.end()) {
@@ -190,9 +239,10 @@ Finding brokers_restart_in_turn(const Model& model) {
                       "only {} in sync",
                       step.broker, Frame{step.deed.after_frame}, behind->partition,
                       listed(behind->replicas), listed(behind->in_sync)),
-           .advice = advice},
+           .advice = advice_for_early_stop(model, previous->deed, step.deed)},
           true);
     }
+    previous = &step;
     if (step.is_stop) {
       waiting.erase(step.broker);
     }
