@@ -295,7 +295,7 @@ constexpr Rule lab_rules[] = {
      msgid("The ledger had no leader for some time. It waited for the only broker that had\n"
            "all bookings."),
      ledger_is_whole},
-    {"14.6", msgid("prediction: what survives an unclean election"),
+    {"14.6", msgid("answers.txt predicts which clicks survive, right or wrong"),
      msgid("answers.txt does not predict which clicks survive"),
      msgid("All in-sync replicas have the records up to the high watermark. If the leader is\n"
            "the only one in sync, the high watermark is the end of its own log. It says\n"

@@ -194,28 +194,28 @@ constexpr Rule lab_rules[] = {
            "request. It keeps trying, so the client gets no response. A runbook is needed\n"
            "most at that moment: it must limit each wait, and report that nobody leads."),
      outage_is_reported, true},
-    {"15.4", msgid("prediction: producing without a majority"),
-     msgid("answers.txt does not say what producing did without a majority"),
+    {"15.4", msgid("answers.txt predicts whether producing goes on, right or wrong"),
+     msgid("answers.txt does not predict whether producing goes on"),
      msgid("The broker that leads a partition stores the records and answers the producer.\n"
            "It needs no controller for that. But without a majority the ISR cannot shrink, so\n"
            "one dead follower blocks acks=all. Brokers also get their blocks of producer ids\n"
            "from the controllers. If a broker has no id left, as after its start, it cannot\n"
            "give one to a new idempotent producer."),
      producing_goes_on},
-    {"15.5", msgid("prediction: creating topics without a majority"),
+    {"15.5", msgid("each step tries to create a topic, and answers.txt has a prediction"),
      msgid("creating a topic without a majority was not tried, or not predicted"),
      msgid("A new topic, a new setting, a new partition leader, a change of the in-sync\n"
            "replicas: each is a record in the metadata log. Without a majority of the\n"
            "controllers, no such record is committed."),
      deciding_stops},
-    {"15.6", msgid("prediction: what an isolated leader can do"),
-     msgid("answers.txt does not say what the isolated leader could do"),
+    {"15.6", msgid("answers.txt predicts what an isolated leader can do, right or wrong"),
+     msgid("answers.txt does not predict what an isolated leader can do"),
      msgid("A leader that is cut off does not know it at once. But no majority fetches from\n"
            "it, so it commits nothing. The others elect a new leader in a higher epoch, and\n"
            "reject the old leader's requests."),
      isolated_leader_is_powerless},
-    {"15.7", msgid("prediction: how many of two voters may fail"),
-     msgid("answers.txt does not say how many failures two voters survive"),
+    {"15.7", msgid("answers.txt predicts what two voters survive, right or wrong"),
+     msgid("answers.txt does not predict what two voters survive"),
      msgid("A majority is more than half of all voters, dead ones included: 2 of 2, 2 of 3,\n"
            "3 of 4, 3 of 5. So a quorum of two survives no failure. A quorum of four\n"
            "survives one, like a quorum of three."),
