@@ -1,4 +1,4 @@
-// The path through the course (labs/chapters.toml): which steps are done, and where each blue button leads.
+// The paths through the course (labs/chapters.toml): which steps are done, and where each blue button leads.
 // The server stores the progress. The browser also remembers experiments, because a console under Compose
 // or with --read-only stores nothing; a console that can store them takes them over.
 import { get, send } from '../api.mjs';
@@ -8,15 +8,16 @@ import { preferredLanguage, t } from '../labels.mjs';
 import { h } from '../view.mjs';
 
 /**
- * @typedef {{ kind: 'experiment' | 'lab' | 'drill', id: string, title: string, part: string, address: string,
- *             minutes: number, done: boolean }} Step
- * @typedef {{ steps: Step[], ahead: Step[], experiments: Record<string, boolean>,
- *             starter?: string, starters?: { id: string, name: string }[] }} Path
+ * @typedef {{ kind: 'experiment' | 'lab' | 'drill' | 'search', id: string, title: string, part: string,
+ *             address: string, minutes: number, done: boolean, on_path?: boolean }} Step
+ * @typedef {{ id: string, title: string, goal: string, steps: Step[] }} Path
+ * @typedef {{ path: string, steps: Step[], paths: Path[], ahead: Step[], experiments: Record<string, boolean>,
+ *             starter?: string, starters?: { id: string, name: string }[] }} Position
  * @typedef {{ address: string, words: string }} Way
  */
 
-/** @type {Path | undefined} */
-let path;
+/** @type {Position | undefined} */
+let position;
 /** @type {import('../place.mjs').App & { banner?: import('../cluster/banner.mjs').ClusterBanner } | undefined} */
 let app;
 let turn = 0; // of the newest request
@@ -25,8 +26,7 @@ let turn = 0; // of the newest request
 const isRemembered = (id) => localStorage.getItem(id) === 'done';
 
 /** @type {(id: string) => boolean} */
-export const isDone = (id) =>
-  isRemembered(id) || Boolean(path?.experiments[id] ?? path?.steps.find((step) => step.id === id)?.done);
+export const isDone = (id) => isRemembered(id) || Boolean(position?.experiments[id]);
 
 // Under Compose, the console cannot start the nodes that an experiment needs.
 /** @type {(step: Step) => boolean} */
@@ -39,34 +39,46 @@ const asShown = (step) => ({
   ...step,
   title: step.kind === 'lab' ? step.title : t(step.title),
   part: t(step.part),
-  done: isDone(step.id),
+  done: step.done || isDone(step.id),
 });
 
-// Undefined until the server has answered.
-export const loadedPath = () => path && { ...path, steps: path.steps.filter(canRun).map(asShown) };
+/** @type {(steps: Step[]) => Step[]} */
+const shownSteps = (steps) => steps.filter(canRun).map(asShown);
 
-// The server orders the steps ahead. This skips those that are done or impossible in this browser alone.
+// The learner's position, with the steps of their path. It is undefined until the server has answered.
+export const loadedPath = () => position && { ...position, steps: shownSteps(position.steps) };
+
+// Returns all paths: the learner's own, and then those that follow it.
+/** @type {() => Path[]} */
+export function allPaths() {
+  const paths = (position?.paths ?? []).map(({ id, title, goal, steps }) => ({
+    id,
+    title: t(title),
+    goal: t(goal),
+    steps: shownSteps(steps),
+  }));
+  const own = paths.findIndex(({ id }) => id === position?.path);
+  return [...paths.slice(own), ...paths.slice(0, own)];
+}
+
+// Returns the next step of the learner's path. The server orders the steps, and this function only skips
+// those that are done or impossible in this browser alone.
 /** @type {(ahead?: Step[]) => Step | undefined} */
-export const nextStep = (ahead = path?.ahead ?? []) =>
-  ahead
-    .filter(canRun)
-    .map(asShown)
-    .find(({ done }) => !done);
-
-const isPathDone = () => Boolean(loadedPath()?.steps.every(({ done }) => done));
+export const nextStep = (ahead = position?.ahead ?? []) =>
+  shownSteps(ahead).find((step) => step.on_path && !step.done);
 
 /** @type {(shown: import('../place.mjs').App) => Promise<void>} */
 async function fetchPath(shown) {
   const own = ++turn;
   const lang = preferredLanguage();
-  /** @type {Path} */
+  /** @type {Position} */
   let newest = await get(`/api/path?${new URLSearchParams({ lang })}`);
   const { labs, why_no_grading: whyNotStored } = shown.console;
   if (labs && !whyNotStored) {
     const unstored = Object.keys(newest.experiments).filter((id) => isRemembered(id) && !newest.experiments[id]);
     for (const done of unstored) newest = await send('POST', '/api/path', { done, lang });
   }
-  if (own === turn) path = newest;
+  if (own === turn) position = newest;
   shown.redraw();
 }
 
@@ -88,9 +100,25 @@ export async function chooseStarter(starter) {
   if (app) await loadPath(app);
 }
 
+// Returns a button that makes this the learner's path, and opens its first open step. In a console that
+// stores nothing, it only opens the step.
+/** @type {(path: Path, words: string) => unknown} */
+export function takePathButton({ id, steps }, words) {
+  const address = steps.find(({ done }) => !done)?.address ?? '/course/end';
+  const onclick = () => {
+    const shown = app;
+    return shown?.try(async () => {
+      if (!shown.console.why_no_grading) await send('POST', '/api/path', { path: id });
+      await fetchPath(shown);
+      await shown.go(address);
+    });
+  };
+  return h('button', { key: `take-${id}`, class: 'plain strong', onclick }, words);
+}
+
 /** @type {(step: Step) => string} */
 export const kindOf = ({ kind, id }) =>
-  ({ experiment: t('Experiment'), lab: t('Lab {}', id), drill: t('Drill') })[kind];
+  ({ experiment: t('Experiment'), lab: t('Lab {}', id), drill: t('Drill'), search: t('Fault search') })[kind];
 
 /** @type {(next?: Step) => Way} */
 export function wayTo(next) {
@@ -102,10 +130,10 @@ export function wayTo(next) {
 /** @type {(way: Way) => unknown} */
 const onwardButton = ({ address, words }) => h('a', { key: 'onward', class: 'plain strong', href: address }, words);
 
-// After an experiment or a drill. A finished path leads to its last page, which then names the next lab.
+// After a step that is no lab. A finished path leads to its last page, which offers the other paths.
 /** @type {(id: string) => unknown} */
 export const onwardFrom = (id) =>
-  path && onwardButton(wayTo(isPathDone() ? undefined : nextStep(path.ahead.filter((step) => step.id !== id))));
+  position && onwardButton(wayTo(nextStep(position.ahead.filter((step) => step.id !== id))));
 
 // After a pass.
 /** @type {(lab: import('./types.mjs').Lab) => unknown[]} */
@@ -125,7 +153,9 @@ function isShown({ address }) {
 // In the header of a step's page: one mark for each step.
 export function pathProgress() {
   const steps = loadedPath()?.steps ?? [];
-  const at = steps.findIndex(isShown);
+  // The drills of the learner's choice share one page.
+  const open = steps.findIndex((step) => isShown(step) && !step.done);
+  const at = open >= 0 ? open : steps.findLastIndex(isShown);
   return (
     at >= 0 &&
     h(

@@ -1,5 +1,7 @@
-// The course: /course. The steps of the path, the one to take next, and the ways to everything else.
-import { chooseStarter, kindOf, loadPath, loadedPath, nextStep } from '../course/path.mjs';
+// The course: /course. The steps of the learner's path, the one to take next, and the ways to everything else.
+// /course?path=ID shows another path, and offers to take it.
+import { allPaths, chooseStarter, kindOf, loadPath, loadedPath, nextStep, takePathButton } from '../course/path.mjs';
+import { deeper, minutesLeft, pathCards } from '../course/path_cards.mjs';
 import { duration } from '../course/words.mjs';
 import { t } from '../labels.mjs';
 import { h } from '../view.mjs';
@@ -20,21 +22,30 @@ const stepView = (step, next) =>
     ),
   );
 
-/** @type {(hasLabs: boolean) => unknown} */
-export const deeper = (hasLabs) =>
+/** @type {(steps: Step[], next?: Step) => unknown} */
+const partsView = (steps, next) =>
   h(
-    'p',
-    { key: 'deeper', class: 'path-ways deeper' },
-    h('b', null, t('Go deeper')),
-    hasLabs && h('a', { href: '/labs' }, t('All labs')),
-    h('a', { href: '/experiments' }, t('All experiments')),
-    hasLabs && h('a', { href: '/drills' }, t('All drills')),
+    'div',
+    { class: 'path-parts' },
+    [...Map.groupBy(steps, ({ part }) => part)].map(([part, own]) =>
+      h(
+        'section',
+        { key: part, 'aria-label': part },
+        h('h2', null, part),
+        h(
+          'ol',
+          null,
+          own.map((step) => stepView(step, next)),
+        ),
+      ),
+    ),
   );
 
 export default class CourseOverview {
   /** @param {import('../place.mjs').App} app */
   constructor(app) {
     this.app = app;
+    this.wanted = new URLSearchParams(location.search).get('path');
     this.reload = () => loadPath(app); // a terminal or another tab may have finished a step
     addEventListener('focus', this.reload);
     if (loadedPath()) this.ready = this.reload();
@@ -76,15 +87,17 @@ export default class CourseOverview {
   }
 
   view() {
-    const path = loadedPath();
-    if (!path) return this.app.waiting(t('Loading the course …'));
-    const { steps, starter, starters = [] } = path;
+    const position = loadedPath();
+    if (!position) return this.app.waiting(t('Loading the course …'));
+    const { starter, starters = [] } = position;
     const hasLabs = this.app.console.labs !== false;
-    if (steps.length === 0) return h('main', { class: 'welcome path' }, h('h1', null, this.title), deeper(hasLabs));
-    const left = steps.filter(({ done }) => !done);
-    const next = left.length > 0 ? nextStep() : undefined;
-    const minutes = left.reduce((sum, step) => sum + step.minutes, 0);
-    const parts = [...new Set(steps.map(({ part }) => part))];
+    const paths = allPaths();
+    const path = paths.find(({ id }) => id === this.wanted) ?? paths.at(0);
+    if (!path) return h('main', { class: 'welcome path' }, h('h1', null, this.title), deeper(hasLabs));
+    const { steps } = path;
+    const isOwn = path.id === position.path;
+    const next = isOwn ? nextStep() : undefined;
+    const minutes = minutesLeft(steps);
     return h(
       'main',
       { class: 'welcome path' },
@@ -94,33 +107,20 @@ export default class CourseOverview {
         h(
           'div',
           null,
-          h('h1', null, t('From a first message to a broker that dies')),
+          h('h1', null, path.title),
+          h('p', { class: 'goal' }, path.goal),
           h(
             'p',
             { class: 'lead' },
-            t('{} of {} done', steps.length - left.length, steps.length),
+            t('{} of {} done', steps.filter(({ done }) => done).length, steps.length),
             minutes > 0 && ` · ${t('about {} to go', duration(minutes))}`,
             starters.length > 0 && this.starterChoice(starters, starter),
           ),
         ),
-        this.onward(steps, next),
+        isOwn ? this.onward(steps, next) : takePathButton(path, t('Take this path →')),
       ),
-      h(
-        'div',
-        { class: 'path-parts' },
-        parts.map((part) =>
-          h(
-            'section',
-            { key: part, 'aria-label': part },
-            h('h2', null, part),
-            h(
-              'ol',
-              null,
-              steps.filter((step) => step.part === part).map((step) => stepView(step, next)),
-            ),
-          ),
-        ),
-      ),
+      partsView(steps, next),
+      pathCards(paths.filter((other) => other !== path)),
       deeper(hasLabs),
     );
   }

@@ -1,10 +1,9 @@
-// The last page of the path: /course/end. What the learner can do after the steps that are done, and what to take next.
-import { get } from '../api.mjs';
-import { isDone, loadedPath, nextStep, wayTo } from '../course/path.mjs';
-import { duration } from '../course/words.mjs';
-import { preferredLanguage, t, withCode } from '../labels.mjs';
+// The last page of the learner's path: /course/end. It says what they can do after the steps that are done, and
+// offers the other paths.
+import { allPaths, loadedPath, nextStep, takePathButton } from '../course/path.mjs';
+import { deeper, pathCards } from '../course/path_cards.mjs';
+import { t, withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
-import { deeper } from './course.mjs';
 
 /** @type {() => Record<string, string>} by the id of the step that teaches it */
 const skills = () => ({
@@ -19,93 +18,84 @@ const skills = () => ({
   'leader-experiment': t('Say which acknowledged records are lost when a leader dies.'),
   13: t('Choose `acks` and `min.insync.replicas` so that no acknowledged record is lost.'),
   'drill-porto': t('Find the cause of a complaint on a running cluster, and repair it without losing an order.'),
+
+  '07': t('Count a record as stored only when the broker has acknowledged it.'),
+  '08': t('Let a producer retry without duplicating or reordering its records.'),
+  11: t('Place a commit so that a crash loses no record, or so that it repeats none.'),
+  21: t('Retry a failing record later, and set it aside without holding up the others.'),
+  30: t('Make slow calls in parallel, and commit only the work that is finished.'),
+  12: t('Write results and commit offsets in one transaction.'),
+  31: t('Restore the state of a partition when it moves to another instance.'),
+  'fault-search': t('Search a service for the bugs that only a fault reveals.'),
+
+  '03': t('Set up listeners, so that clients reach a broker from inside and outside a container network.'),
+  'retention-experiment': t('Say when retention or compaction removes a record.'),
+  '06': t('Configure a topic to keep a week of records, or the latest record of each key.'),
+  25: t('Replace a broker and restart a cluster while clients keep writing.'),
+  'quorum-experiment': t('Explain which controller becomes the next leader of the quorum.'),
+  15: t('Find out which controller leads, and say what still works without a majority.'),
+  14: t('Decide for each topic whether it should lose records or wait when its last in-sync replica dies.'),
+  17: t('Find out why a consumer lags, and let it catch up.'),
+  'second-drill': t('Trace an unfamiliar complaint to its cause, and repair it without losing an order.'),
 });
 
-// The learner's goals, by the id of the lab that begins each. The blue button leads to the first that is open.
-const directions = () =>
-  new Map([
-    ['11', t('Write reliable services')],
-    ['06', t('Understand the log')],
-    ['14', t('Run a cluster')],
-  ]);
-
-/** @type {(address: string, goal: string, title: string, facts: string) => unknown} */
-const card = (address, goal, title, facts) =>
-  h('li', null, h('a', { href: address }, h('h2', null, goal), h('p', null, title), h('small', null, facts)));
-
 export default class CourseEnd {
-  /** @type {import('../course/types.mjs').Summary[]} the labs that are not passed, in the order of the chapters */
-  open = [];
-
   /** @param {import('../place.mjs').App} app */
   constructor(app) {
     this.app = app;
-    this.ready = this.informed();
   }
 
   get title() {
     return t('What you can do now');
   }
 
-  async informed() {
-    if (!this.app.console.labs) return;
-    /** @type {import('../course/types.mjs').Chapters | undefined} */
-    const course = await this.app.try(() => get(`/api/labs?${new URLSearchParams({ lang: preferredLanguage() })}`));
-    this.open = course?.chapters.flatMap(({ labs }) => labs).filter(({ state }) => state !== 'passed') ?? [];
-    this.app.redraw();
-  }
-
-  // The next lab, and the labs of the directions that are still open.
-  suggestions() {
-    const ids = new Set([nextStep()?.id, ...directions().keys()]);
-    return [...ids].flatMap((wanted) => this.open.filter(({ id }) => id === wanted));
+  // Leads back to an open step, or on to the next open path, or else to the list of everything.
+  /** @type {(others: import('../course/path.mjs').Path[], hasLabs: boolean) => unknown} */
+  onward(others, hasLabs) {
+    const next = nextStep();
+    if (next) return h('a', { class: 'plain strong', href: next.address }, t('Continue: {} →', next.title));
+    const open = others.find(({ steps }) => steps.some(({ done }) => !done));
+    if (open) return takePathButton(open, t('Next path: {} →', open.title));
+    const [href, words] = hasLabs ? ['/labs', t('All labs')] : ['/experiments', t('All experiments')];
+    return h('a', { class: 'plain strong', href }, `${words} →`);
   }
 
   view() {
     const steps = loadedPath()?.steps;
     if (!steps) return this.app.waiting(t('Loading the course …'));
     const hasLabs = this.app.console.labs !== false;
-    const left = steps.some(({ done }) => !done);
-    const suggestions = this.suggestions();
-    const next = nextStep();
-    const [address, words] = next
-      ? [next.address, left ? t('Continue: {} →', next.title) : wayTo(next).words]
-      : [hasLabs ? '/drills' : '/experiments', `${hasLabs ? t('All drills') : t('All experiments')} →`];
+    const [own, ...others] = allPaths();
+    const finished = steps.filter(({ done }) => done);
+    const isFinished = Boolean(own) && finished.length === steps.length;
     return h(
       'main',
       { class: 'welcome path' },
       h(
         'div',
         { class: 'path-head' },
-        h('h1', null, left ? this.title : t('You have finished the path')),
-        h('a', { class: 'plain strong', href: address }, words),
+        h('h1', null, isFinished ? t('You have finished “{}”', own.title) : this.title),
+        this.onward(others, hasLabs),
       ),
-      !left && h('h2', null, this.title),
+      isFinished && h('h2', null, this.title),
       h(
         'ul',
         { class: 'skills', 'aria-label': this.title },
-        steps.filter(({ id }) => isDone(id) && id in skills()).map(({ id }) => h('li', null, withCode(skills()[id]))),
+        finished.filter(({ id }) => id in skills()).map(({ id }) => h('li', null, withCode(skills()[id]))),
       ),
-      !steps.some(({ done }) => done) && h('p', { class: 'lead' }, t('Each step that you finish adds a line here.')),
-      h('h2', null, t('What to take next')),
-      hasLabs
-        ? h(
-            'ul',
-            { class: 'ways-on' },
-            suggestions.map(({ id, title, chapter, minutes }) =>
-              card(`/lab/${id}`, directions().get(id) ?? chapter, title, `${t('Lab {}', id)} · ${duration(minutes)}`),
-            ),
-            card('/drills', t('Stay on call'), t('Other complaints, with other causes'), t('All drills')),
-          )
-        : h(
-            'p',
-            { class: 'lead' },
-            withCode(
-              t(
-                'This console has no labs. For those, run `docker compose down`, and then `docker compose -f compose/workbench.yml up` in the directory of kraftlab.',
-              ),
+      own && finished.length === 0 && h('p', { class: 'lead' }, t('Each step that you finish adds a line here.')),
+      pathCards(others),
+      !hasLabs && [
+        h('h2', null, t('What to take next')),
+        h(
+          'p',
+          { class: 'lead' },
+          withCode(
+            t(
+              'This console has no labs. For those, run `docker compose down`, and then `docker compose -f compose/workbench.yml up` in the directory of kraftlab.',
             ),
           ),
+        ),
+      ],
       deeper(hasLabs),
     );
   }

@@ -1,5 +1,6 @@
 // All drills: /drills. They are grouped by complaint, and nothing here names a cause.
 import { path } from '../api.mjs';
+import { loadPath, nextStep } from '../course/path.mjs';
 import { read } from '../drills/drill_state.mjs';
 import { effortOf, method_note } from '../drills/text.mjs';
 import { t } from '../labels.mjs';
@@ -21,7 +22,7 @@ export default class DrillsPlace {
       app.redraw();
     };
     this.refresh = new Refresh(app, load, every_ms);
-    this.ready = this.refresh.now();
+    this.ready = Promise.all([this.refresh.now(), app.place && loadPath(app)]);
   }
 
   get title() {
@@ -51,7 +52,8 @@ export default class DrillsPlace {
       ),
       h(
         'p',
-        null,
+        { class: 'drill-actions' },
+        nextStep()?.address === '/drills' && suggestion(drills),
         h('a', { class: 'plain', href: '/drill' }, running ? t('Open the running drill') : t('A random drill')),
       ),
       h(
@@ -74,6 +76,14 @@ export default class DrillsPlace {
   }
 }
 
+// For a learner whose path asks for a drill of their choice: the shortest one that counts.
+/** @type {(drills: import('../drills/types.mjs').Listed[]) => unknown} */
+function suggestion(drills) {
+  const [drill] = drills.filter((one) => !one.passed && !one.ends_course).toSorted((a, b) => a.minutes - b.minutes);
+  const words = drill && t('Take the drill {}, or choose below →', drill.name);
+  return drill && h('a', { key: 'suggestion', class: 'plain strong', href: path('drill', drill.name) }, words);
+}
+
 /** @type {(drill: import('../drills/types.mjs').Listed, running: string | null) => unknown} */
 const item = (drill, running) =>
   h(
@@ -86,6 +96,6 @@ const item = (drill, running) =>
     ),
     h('a', { href: path('drill', drill.name) }, drill.name),
     h('span', { class: 'soft' }, effortOf(drill)),
-    drill.ends_course && h('span', { class: 'tag' }, t('ends the course')),
+    drill.ends_course && h('span', { class: 'tag' }, t('ends “First steps”')),
     drill.name === running && h('span', { class: 'tag' }, t('running now')),
   );
