@@ -76,7 +76,7 @@ def test_from_lab_up_to_a_passed_lab_with_the_keyboard_alone(lab, page):
     """With one's own editor, so without the token."""
     up = lab("up", "--port", str(nodes.free_block(2)))
     page.goto(re.search(r"Console: (\S+)/start\?", up.stdout)[1] + "/labs")
-    expect(page.get_by_role("heading", name="First steps")).to_be_visible()
+    expect(page.get_by_role("heading", name="Basics")).to_be_visible()
     press(page, page.get_by_role("link", name="Lab 01"))
     press(page, button(page, "Whole text"))
     expect(page.get_by_role("article")).to_contain_text("admin.create_topics")

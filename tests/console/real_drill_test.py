@@ -32,7 +32,7 @@ def test_the_last_drill_of_the_course_is_solved_in_the_browser(
         tab.on("pageerror", lambda error: errors.append(str(error)))
         tab.on("websocket", lambda socket: socket.on("socketerror", errors.append))
         tab.goto(f"{console.address}/drills")
-        tab.get_by_role("listitem").filter(has_text="ends the course").get_by_role("link").click()
+        tab.get_by_role("listitem").filter(has_text="ends “First steps”").get_by_role("link").click()
         expect(button(tab, "Start the drill")).to_be_visible()
     start_drill(page)
     expect(second_tab.get_by_text("Your task:")).to_be_visible()

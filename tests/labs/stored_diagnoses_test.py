@@ -4,7 +4,6 @@ import os
 import re
 import subprocess
 import tarfile
-import tomllib
 from pathlib import Path
 
 import pytest
@@ -15,6 +14,7 @@ from labs.diagnoses.scenario import RECORDINGS, Scenario
 from labs.summaries.totals import recorded_totals, reported_totals
 from support import stored_runs
 from support.diagnoses import PROGRAM, report_on
+from support.course_paths import STEPS
 from support.folders import ROOT
 
 RECORDINGS_BYTES_MAX = 500_000
@@ -31,11 +31,6 @@ def report_at(recording: str, folder: Path) -> dict:
     name, step = recording.split("/")
     extract(RECORDINGS / f"{name}.tar.xz", folder)
     return report_on(folder / step)
-
-
-def labs_of_the_path() -> list[str]:
-    parts = tomllib.loads((ROOT / "labs/chapters.toml").read_text())["path"]
-    return [step for part in parts for step in part["steps"] if step.isdigit()]
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS, ids=str)
@@ -114,8 +109,8 @@ def test_a_group_that_has_caught_up_gets_a_command_that_changes_nothing(tmp_path
     assert found["command"] == "kafka-consumer-groups.sh --bootstrap-server HOST:PORT --group billing --describe"
 
 
-@pytest.mark.parametrize("lab", labs_of_the_path())
-def test_the_solution_of_a_lab_on_the_path_gets_no_diagnosis(lab: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize("lab", [step for step in STEPS["first"] if step.isdigit()])
+def test_the_solution_of_a_lab_on_the_first_path_gets_no_diagnosis(lab: str, tmp_path: Path) -> None:
     last_step = max(name for name in stored_runs.names(lab) if re.fullmatch(r"step_\d", name))
     (tmp_path / "run").write_bytes(stored_runs.evidence(lab, last_step))
     report = report_on(tmp_path / "run")

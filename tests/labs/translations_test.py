@@ -46,6 +46,11 @@ def labels_in(modules):
     return set(entries_from(*XGETTEXT, "--language=JavaScript", "-kt", "-kplural:1,2", *users))
 
 
+def titles_of_parts_and_goals():
+    paths = tomllib.loads((ROOT / "labs/chapters.toml").read_text())["paths"]
+    return {(text, None) for path in paths for text in (path["goal"], *(part["title"] for part in path["parts"]))}
+
+
 def titles_in(*lists):
     course = tomllib.loads((ROOT / "labs/chapters.toml").read_text())
     return {(entry["title"], None) for name in lists for entry in course[name]}
@@ -55,7 +60,8 @@ def titles_in(*lists):
 def messages_of(folder):
     if folder == CONSOLE:
         phrases = (ROOT / "labs/grader/story").glob("quorum*.cc")  # story/phrase.h
-        labels = labels_in(folder.rglob("*.mjs")) | titles_in("path", "experiments", "drills")
+        labels = labels_in(folder.rglob("*.mjs")) | titles_in("paths", "experiments", "drills", "searches")
+        labels |= titles_of_parts_and_goals()
         return labels | set(entries_from(*XGETTEXT, "--language=C++", "-kphrase", *phrases))
     if folder == GRADER:
         sources = [
@@ -64,7 +70,7 @@ def messages_of(folder):
             for ending in ("*.cc", "*.h")
             for file in (ROOT / "labs" / room).rglob(ending)
         ]
-        texts = titles_in("chapters", "experiments", "drills")
+        texts = titles_in("chapters", "paths", "experiments", "drills", "searches")
     else:
         sources, lab = [*folder.glob("*.cc"), *folder.glob("*.h")], dict(LABS)[folder]
         texts = [(lab[key], None) for key in ("title", "goal", "proved", "first_step", "notice") if key in lab]

@@ -7,6 +7,8 @@
  *   empty until the server has answered
  * @property {() => void} redraw
  * @property {() => Promise<void>} inform
+ * @property {(address: string) => Promise<void>} go
+ * @property {object} [place] the page that is shown, which is undefined until the first one has loaded
  * @property {(code: string) => void} setLanguage
  * @property {Promise<unknown>} translated Resolves when the labels are in the reader's language.
  * @property {(text: string) => unknown} waiting

@@ -140,7 +140,7 @@ export default class DrillPlace {
       h(
         'p',
         { class: 'drill-actions' },
-        drill?.passed && drill.ends_course && onwardFrom(`drill-${drill.name}`),
+        drill?.passed && onwardFrom(`drill-${drill.name}`),
         this.button(start, 'start', { look: drill?.passed ? 'plain' : 'plain strong', body }),
         h('a', { href: method_note }, t('How to find a cause')),
         all,
@@ -209,11 +209,11 @@ export default class DrillPlace {
   }
 
   /** @param {Status} status */
-  actions({ name, ends_course: endsCourse, hints, hints_total: total, last_check: check, review_open: isReviewOpen }) {
+  actions({ name, hints, hints_total: total, last_check: check, review_open: isReviewOpen }) {
     const verdict = check?.verdict;
     if (verdict === 'passed') {
-      const toList = h('a', { key: 'list', class: 'plain strong', href: '/drills' }, t('All drills'));
-      return [endsCourse ? onwardFrom(`drill-${name}`) : toList, this.button(t('End the drill'), 'end')];
+      const toList = h('a', { key: 'list', class: 'plain', href: '/drills' }, t('All drills'));
+      return [onwardFrom(`drill-${name}`), toList, this.button(t('End the drill'), 'end')];
     }
     const isHarmed = verdict === 'harmed';
     const askForReview = () => {
