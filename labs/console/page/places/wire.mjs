@@ -154,8 +154,6 @@ export default class WirePlace {
   // Who has begun the first steps stays with them.
   get isAtStart() { return !this.player.beat || Boolean(this.start?.isBegun); }
 
-  informed() { this.start?.informed(); }
-
   view() {
     const { console, diagnoses } = this.app;
     if (!this.isAtStart) {
