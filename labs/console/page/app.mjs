@@ -11,7 +11,7 @@ import { preferredLanguage, shownLanguage, t, useCatalog, withCode } from './lab
 import { pageAt, partsOf, tabs } from './pages.mjs';
 import { languageMenu } from './parts/language_menu.mjs';
 import { menu } from './parts/menu.mjs';
-import { draw, h, styled, whenSizesChange } from './view.mjs';
+import { draw, h, isBusy, scoped, styled, whenStale } from './view.mjs';
 
 // Chromium drops its requests when the machine gets a new network, as from `docker compose up`.
 const notArrived = (error) => ({ error: new ApiError(error.message, undefined, 0) });
@@ -27,6 +27,7 @@ class App {
     this.diagnoses = new Diagnoses(this);
     this.banner = new ClusterBanner(this);
     this.place = null;
+    this.scope = '';  // what the place is about; another address with the same scope keeps the forms
     this.error = null;
     this.needsToken = false;
     this.failed = null;  // what failed, if it will be tried again
@@ -48,12 +49,12 @@ class App {
 
   draw() {
     let isStale = true;
-    whenSizesChange(() => { isStale = true; });
+    whenStale(() => { isStale = true; });
     for (let round = 0; isStale && round < 3; ++round) {  // a first drawing learns the sizes
       isStale = false;
       draw(document.body, this.view());
     }
-    whenSizesChange(this.redraw);
+    whenStale(this.redraw);
     if (isStale) this.redraw();
     document.title = this.place?.title ? `${this.place.title} · kraftlab` : 'kraftlab';
   }
@@ -64,7 +65,8 @@ class App {
       this.head(),
       this.banner.view(),
       this.error ? errorView(this.error, this.console, () => this.fail(null)) : undefined,
-      this.place?.view(),
+      scoped(this.scope, this.place?.view()),
+      h('p', { class: 'awaiting', 'aria-live': 'polite' }, isBusy() && t('In progress …')),
       this.help?.(() => { this.help = null; this.redraw(); }));
   }
 
@@ -145,6 +147,7 @@ class App {
     }
     this.place?.close?.();
     this.place = place;
+    this.scope = `${name} ${parts[0] ?? ''}`;
     this.redraw();
   }
 

@@ -99,7 +99,7 @@ export class Orders {
     const submit = (event) => {
       event.preventDefault();
       const [node, other] = event.currentTarget.link.value.split(' ').map(Number);
-      this.give('cut', { node, other });
+      return this.give('cut', { node, other });
     };
     return (
       links.length > 0 &&

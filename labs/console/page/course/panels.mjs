@@ -20,7 +20,7 @@ function starterForm(place, lab, what) {
   const { starters, starter: chosen, preferred_starters: preferred, lacks_python: lacksPython } = lab;
   const submit = (/** @type {Event} */ event) => {
     event.preventDefault();
-    place.start(what);
+    return place.start(what);
   };
   const isBusy = `${place.busy === what}`;
   const { name: chosenName = '', trouble } = starters.find(({ id }) => id === chosen) ?? {};

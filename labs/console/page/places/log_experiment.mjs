@@ -141,14 +141,18 @@ export default class LogExperimentPlace {
       };
       return h('label', { key: name }, `${title} `, h('input', { size: 8, value: this.typed[name], oninput }));
     };
+    /** @type {(action: Action) => unknown} */
+    const take = (action) => guide.taken || guide.take({ words: '', act: () => this.play(action) });
+    // The first button submits the form, so Enter in a field presses it.
     /** @type {(button: [string, Action], index: number) => unknown} */
     const button = ([title, action], index) => {
-      const onclick = () => guide.taken || guide.take({ words: '', act: () => this.play(action) });
-      return h('button', { key: index, class: 'plain', 'aria-disabled': `${Boolean(guide.taken)}`, onclick }, title);
+      const own = index > 0 && { type: 'button', onclick: () => take(action) };
+      return h('button', { key: index, class: 'plain', 'aria-disabled': `${Boolean(guide.taken)}`, ...own }, title);
     };
+    const onsubmit = () => take(this.buttons[0][1]);
     return h(
-      'div',
-      { key: 'tools', class: 'tools', role: 'group', 'aria-label': t('Your own run') },
+      'form',
+      { key: 'tools', class: 'tools', role: 'group', 'aria-label': t('Your own run'), onsubmit },
       this.ownLog && [field('key', t('Key')), field('value', t('Value'))],
       this.buttons.map(button),
     );

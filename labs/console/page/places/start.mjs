@@ -110,16 +110,16 @@ export default class StartPlace {
     event.preventDefault();
     const form = event.currentTarget;
     const text = form.text.value || suggestion;
-    this.perform('send', async () => {
+    return this.perform('send', async () => {
       const offset = await sendMessage(text);
       this.status = () =>
         t('✓ The broker stored it at offset {}. An offset is a place in the list, counted from 0.', offset);
-      form.reset();
+      if (form.text.value === text) form.reset(); // The next message may be half typed.
     });
   }
 
   readBack() {
-    this.perform('read', async () => {
+    return this.perform('read', async () => {
       this.read = await newestMessages();
       this.status = () => t('Reading removes nothing. The messages stay in the topic.');
       await markDone(step);
