@@ -156,6 +156,15 @@ class DrillReader {
     const auto is_freed = [&](TomlNode rule) { return text(rule["id"]) == text(freed); };
     require(!freed || std::ranges::any_of(items(shop["rules"]), is_freed), freed,
             "is no rule in shop.toml");
+    for (const TomlNode id : items(file["folded_rules"])) {
+      const size_t count = drill.folded_rules.size();
+      for (const TomlNode rule : items(shop["rules"])) {
+        if (text(rule["id"]) == text(id)) {
+          drill.folded_rules.push_back(text(rule));
+        }
+      }
+      require(drill.folded_rules.size() > count, id, "is no rule in shop.toml");
+    }
   }
 
   // The first value of the files that made no sense.

@@ -51,6 +51,7 @@ struct Drill {
   std::string ticket;
   std::string task;
   std::vector<std::string> rules;
+  std::vector<std::string> folded_rules;  // Those of `rules` that the page shows after a click.
   std::vector<std::string> hints;
   std::vector<ReviewSection> review;
 

@@ -45,6 +45,7 @@ const std::map<std::string_view, TableFormat>& table_formats() {
                                   {"ends_course", "true or false"},
                                   {"ticket", "text", required},
                                   {"without_rule", "a string"},
+                                  {"folded_rules", "[a string]"},
                                   {"disposable", "a string"},
                                   {"cause", "cause", required},
                                   {"hints", "[text]", required},

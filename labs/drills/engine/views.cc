@@ -128,6 +128,7 @@ Json status_view(const Attempt& attempt, const Texts& texts) {
            {"ticket", with_command(drill.ticket)},
            {"task", with_command(drill.task)},
            {"rules", with_commands(drill.rules)},
+           {"folded_rules", with_commands(drill.folded_rules)},
            {"bootstrap", attempt.bootstrap()},
            {"commands", with_commands({R"sh(eval "$(./lab env)")sh",
                                        "kafka-topics.sh --bootstrap-server $BOOTSTRAP --list"})},
