@@ -38,7 +38,7 @@ def recorded_version(release, run):
 
 def is_judged_again(release, run):
     if release.commit == FIRST_RELEASE:
-        return run[:2] in ("03", "14", "15")  # their data is still that of 0.1
+        return run[:2] == "03"  # its version is still that of 0.1
     return recorded_version(release, run) == current_version(run[:2])
 
 

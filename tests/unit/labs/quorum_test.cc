@@ -1,4 +1,5 @@
-// Lab 15 on histories made by hand: a topic counts in the step whose topic it is.
+// Lab 15 on histories made by hand: a topic counts in the step whose topic it is, and a wait has a
+// limit.
 #include "protocol/api/19_create_topics.h"
 #include "protocol/api/55_describe_quorum.h"
 #include "tests/unit/labs/history_fixture.h"
@@ -21,6 +22,22 @@ class Quorum : public HandMadeHistory {
     add("runbook", request, response, 5);
   }
 
+  void begin(size_t step) {
+    deed("heal");
+    program(static_cast<int>(step) + 1, ProgramState::Is::Started);
+  }
+
+  // Brings the run to two_dead, in which the runbook asks for the quorum, and gets no response.
+  void ask_without_majority() {
+    for (size_t step = 0; step < 3; ++step) {
+      begin(step);
+      report(step);
+    }
+    begin(3);
+    add("runbook", kafka::DescribeQuorumRequest{}, kafka::DescribeQuorumResponse{}, 2);
+    history_.exchanges.back().response.reset();
+  }
+
   void report(size_t step) {
     produce("runbook", "events", {history_.run.acts.at(step).at("STEP") + " leader=1"});
   }
@@ -40,6 +57,7 @@ class Quorum : public HandMadeHistory {
 TEST_F(Quorum, ATopicIsCreatedInItsStep) {
   deed("answer topics_created_without_quorum=no");
   for (size_t step = 0; step < 5; ++step) {
+    begin(step);
     create(step, step != 3);
     report(step);
   }
@@ -48,10 +66,13 @@ TEST_F(Quorum, ATopicIsCreatedInItsStep) {
 
 TEST_F(Quorum, ATopicThatWasCreatedAheadDoesNotCount) {
   deed("answer topics_created_without_quorum=no");
+  begin(0);
   for (size_t step = 0; step < 5; ++step) {
     create(step, true);
   }
-  for (size_t step = 0; step < 5; ++step) {
+  report(0);
+  for (size_t step = 1; step < 5; ++step) {
+    begin(step);
     report(step);
   }
   const Finding finding = found_by("15.5");
@@ -84,6 +105,24 @@ TEST_F(Quorum, OnlyAStepThatHasBegunNeedsAReport) {
   EXPECT_TRUE(found_by("15.1").is_unreached);
   program(2, ProgramState::Is::Started);
   EXPECT_EQ(found_by("15.1").outcome, Outcome::Fail);
+}
+
+TEST_F(Quorum, EachRequestHasTenSecondsOfItsOwn) {
+  ask_without_majority();
+  now_us_ += 9'000'000;
+  create(3, false);
+  now_us_ += 9'000'000;
+  produce("runbook", "events", {"two_dead leader=none"});
+  EXPECT_TRUE(found_by("15.3").is_unreached);
+}
+
+TEST_F(Quorum, ALongerWaitIsFinalAndNamesItsRequest) {
+  ask_without_majority();
+  EXPECT_FALSE(found_by("15.3").final);
+  now_us_ += 11'000'000;
+  create(3, false);
+  EXPECT_TRUE(found_by("15.3").final);
+  EXPECT_EQ(found_by("15.3").headline.english(), "the runbook waits too long for DescribeQuorum");
 }
 
 TEST_F(Quorum, AReportThatWasSentAheadDoesNotCount) {
