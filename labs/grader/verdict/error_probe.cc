@@ -165,6 +165,21 @@ class ProbeRun {
     });
   }
 
+  // Returns whether the round has rejected a result that the service has not stored since. After a
+  // restart, the rejection may hit the repeat of a stored result. That earlier copy does not show
+  // how the service handles the error.
+  [[nodiscard]] bool owes_rejected_result() const {
+    const Record* rejected = rounds_.back().rejected;
+    const auto is_rejected = [&](const ProbeInput& input) { return is_rejected_result(input); };
+    return std::ranges::any_of(rounds_,
+                               [&](const ProbeRound& round) {
+                                 return std::ranges::any_of(round.inputs, is_rejected);
+                               }) &&
+           std::ranges::none_of(model_.output(rejected->topic), [&](const Record& record) {
+             return record.frame > rejected->frame && record.value == rejected->value;
+           });
+  }
+
   // Returns a failure if the service skipped a record or wrote a wrong one. After a restart only
   // skipping counts: the lab's task has no restarts, so a new start may repeat its work.
   [[nodiscard]] std::optional<Finding> failure(const Message& expected) const {
@@ -208,6 +223,27 @@ class ProbeRun {
   }
 
  private:
+  [[nodiscard]] bool is_rejected_result(const ProbeInput& input) const {
+    const Record* rejected = rounds_.back().rejected;
+    return rejected != nullptr && rejected->topic == input.output &&
+           rejected->value == input.result;
+  }
+
+  // Returns the frame after which the result of this input record must be written. A rejected
+  // result must be written again, unless the input was committed before the rejection.
+  [[nodiscard]] Frame result_due_after(const Record& record, const ProbeInput& input) const {
+    if (!is_rejected_result(input)) {
+      return record.frame;
+    }
+    const Frame rejection = rounds_.back().rejected->frame;
+    const bool is_committed =
+        std::ranges::any_of(model_.commits_for(probe_.input), [&](const Commit& commit) {
+          return commit.partition == record.partition && commit.offset > record.offset &&
+                 commit.frame < rejection;
+        });
+    return is_committed ? record.frame : Frame{rejection - 1};
+  }
+
   // Returns whether the broker has rejected every attempt so far, and the program's pause between
   // them has grown so long that the next pause may outlast the lab's idle limit.
   [[nodiscard]] bool is_backing_off() const {
@@ -229,7 +265,7 @@ class ProbeRun {
         if (round.has(one) && one.topic == probe_.input && at < round.inputs.size()) {
           const ProbeInput& input = round.inputs[at++];
           effects[{one.partition, one.offset}] = {
-              .topic = input.output, .value = input.result, .after = one.frame};
+              .topic = input.output, .value = input.result, .after = result_due_after(one, input)};
         }
       }
     }
@@ -329,7 +365,8 @@ std::optional<Finding> check_error_probe(const ErrorProbe& probe, const Model& m
   if (auto failure = has_begun ? run.failure(expected) : std::nullopt) {
     return failure;
   }
-  const bool awaits_reaction = has_begun && !run.is_stored() && run.exited() == nullptr;
+  const bool awaits_reaction =
+      has_begun && (!run.is_stored() || run.owes_rejected_result()) && run.exited() == nullptr;
   if (!model.end) {
     return awaits_reaction ? std::optional(not_reached(expected)) : std::nullopt;
   }
