@@ -6,6 +6,7 @@
 #include "labs/grader/model/action.h"
 #include "labs/grader/model/durations.h"
 #include "labs/grader/run/broker_waits.h"
+#include "labs/grader/run/orphaned_input.h"
 
 namespace kraftlab {
 namespace {
@@ -46,6 +47,14 @@ Phases::Next Phases::decide(const Model& model, const Standing& standing, const 
   // Stop a passing program that never exits, such as a Spring listener. After hold_ms, its own
   // timers have fired, and have had their chance to spoil the pass.
   if (now == Outcome::Pass && !awaits_probe_ && std::min(steady_ms, times.idle_ms) >= hold_ms) {
+    return Next::StopIdle;
+  }
+  // The other programs may be waiting for the work of one that has crashed. A fault that is under
+  // way keeps them from being idle. With several sources, a fault may be missing in the model.
+  const bool is_failing =
+      !standing.findings.empty() && standing.findings.back().outcome == Outcome::Fail;
+  if (is_failing && !has_several_sources && times.idle_ms >= quiet_ms_min &&
+      has_orphaned_input(model)) {
     return Next::StopIdle;
   }
   const bool waits_at_end = !standing.findings.empty() && standing.findings.back().waits_at_end;

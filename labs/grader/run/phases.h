@@ -3,7 +3,8 @@
 //   load    the lab's cue sends input, which in the end reveals all state, and the faults fire
 //   heal    a service that has gone silent after a node's death is restarted, once
 //   probe   a service that has passed gets a rejected write to each output (verdict/error_probe.h)
-//   judge   a failure is final, a program that should exit has exited, or nothing happens any more
+//   judge   a failure is final, a program that should exit has exited, a crash has left work that
+//           nobody can do (orphaned_input.h), or nothing happens any more
 #pragma once
 
 #include <cstdint>

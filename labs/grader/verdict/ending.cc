@@ -27,7 +27,7 @@ Message with_reading_advice(const Model& model, const Message& text) {
 
 // Returns whether the process ended by itself with a signal or an error status that the lab does
 // not plan for.
-bool has_crashed(const Model& model, const Start& start) {
+bool is_own_exit(const Model& model, const Start& start) {
   const int signal = signal_of(start.exit_code);
   // A worker that was replaced while it was suspended may have to exit with an error. That does not
   // apply to a step of a cluster lab, which nothing replaces.
@@ -178,7 +178,12 @@ bool prevents_start(const Deed& deed) {
 }
 
 bool has_exited_with_error(const Model& model) {
-  return model.end && !model.end->starts.empty() && has_crashed(model, model.end->starts.back());
+  return model.end && !model.end->starts.empty() && is_own_exit(model, model.end->starts.back());
+}
+
+bool has_crashed(const Model& model, const Incarnation& start) {
+  return start.is == ProgramState::Is::Ended &&
+         is_own_exit(model, {.act = start.program - 1, .exit_code = start.status});
 }
 
 bool is_consumer_open(const Model& model) {
@@ -211,8 +216,7 @@ Message likely_cause(const Model& model, const std::vector<Finding>& findings) {
     latest[one.program] = &one;
   }
   for (const auto& [program, one] : latest) {
-    if (one->is == ProgramState::Is::Ended &&
-        has_crashed(model, {.act = program - 1, .exit_code = one->status})) {
+    if (has_crashed(model, *one)) {
       return msg("program {} exited with status {}", program, one->status);
     }
   }
@@ -232,7 +236,7 @@ Message likely_cause(const Model& model, const std::vector<Finding>& findings) {
 void note_ending(const Model& model, TaskState task, Verdict& verdict) {
   const std::vector<Start>& starts = model.end->starts;
   const auto found =
-      std::ranges::find_if(starts, [&](const Start& one) { return has_crashed(model, one); });
+      std::ranges::find_if(starts, [&](const Start& one) { return is_own_exit(model, one); });
   const Start* crashed = found != starts.end() ? &*found : nullptr;
   if (crashed != nullptr) {
     note_crash(model, *crashed, verdict);

@@ -31,6 +31,9 @@ bool prevents_start(const Deed& deed);
 // causing that.
 bool has_exited_with_error(const Model& model);
 
+// Returns the same for any start of a program, also while the run goes on.
+bool has_crashed(const Model& model, const Incarnation& start);
+
 // Returns whether a program's consumer has fetched, and has neither left its group nor disconnected
 // since.
 bool is_consumer_open(const Model& model);
