@@ -5,6 +5,7 @@
 
 #include "labs/cli/command_kit.h"
 #include "labs/grader/verdict/ending.h"
+#include "labs/grader/verdict/live_steps.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/text_columns.h"
 
@@ -35,7 +36,12 @@ void RunStatus::operator()(const Model& model, const Standing& standing, int64_t
                           msg("Step {} is done", *step))),
                columns_of_output(), status_indent));
   }
+  const Message reached = reached_part(model);
+  if (!reached.empty()) {
+    print_if_new(reached, printed_part_);
+  }
   events_.report({{"checks", checks},
+                  {"reached", words_(reached)},
                   {"awaited", words_(standing.awaited)},
                   {"cause", words_(cause)},
                   {"completed_step", completed_step_}});

@@ -30,6 +30,7 @@ class RunStatus {
   GradeEvents& events_;
   std::optional<StepTicker> ticker_;
   int completed_step_ = 0;
+  std::string printed_part_;
   std::string printed_checks_;
   std::string printed_cause_;
 };

@@ -61,4 +61,16 @@ bool is_step_final(const std::vector<LabStep>& steps, size_t at, const Model& mo
   return std::ranges::all_of(step.checks, is_met) && std::ranges::none_of(step.independent, fails);
 }
 
+Message reached_part(const Model& model) {
+  const std::vector<Environment>& acts = model.run.acts;
+  size_t furthest = 0;
+  for (const Incarnation& one : model.incarnations) {
+    furthest = std::max(furthest, static_cast<size_t>(one.program));
+  }
+  return furthest > 0 && furthest <= acts.size() && acts[furthest - 1].contains("STEP")
+             ? msg("the run has reached STEP={} ({} of {})", acts[furthest - 1].at("STEP"),
+                   furthest, acts.size())
+             : Message();
+}
+
 }  // namespace kraftlab

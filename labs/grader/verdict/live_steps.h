@@ -18,4 +18,7 @@ namespace kraftlab {
 bool is_step_final(const std::vector<LabStep>& steps, size_t at, const Model& model,
                    const Standing& standing, int64_t idle_ms);
 
+// Says how far a run is whose programs get the variable STEP. It is empty for any other run.
+Message reached_part(const Model& model);
+
 }  // namespace kraftlab
