@@ -121,9 +121,6 @@ struct ProgramError {
   bool is_of_syntax = false;  // a compiler or an interpreter refused the source
 };
 
-// Of a Kafka tool. In a pipeline, its exit status is lost.
-inline constexpr const char* unknown_option_text = "is not a recognized option";
-
 struct RunEnd {
   int exit_code = 0;  // of the last start
   bool timed_out = false;

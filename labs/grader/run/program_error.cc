@@ -11,6 +11,7 @@
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/run/error_folder.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/output_signs.h"
 #include "labs/local/os/words.h"
 
 namespace kraftlab {
@@ -173,12 +174,12 @@ ProgramError error_without_place(std::vector<std::string> lines) {
            line.starts_with("--- program ") || line.starts_with("kraftlab: ");
   });
   const RE2 certain(
-      "not a recognized option|[Mm]issing required|requires an argument|undefined "
-      "reference|^crash: |"
+      "[Mm]issing required|undefined reference|^crash: |"
       R"(^(\S+ )?(\S+\] )?(ERROR|Error|error|FATAL)\b|^[\w.]+(Exception|Error)\b|)"
       "^Exception in thread \"|ERROR:  |SQLSTATE");
-  const auto named = std::ranges::find_if(
-      lines, [&](const std::string& line) { return RE2::PartialMatch(line, certain); });
+  const auto named = std::ranges::find_if(lines, [&](const std::string& line) {
+    return has_option_error(line) || RE2::PartialMatch(line, certain);
+  });
   if (named != lines.end()) {
     return {.text = *named, .is_of_syntax = named->contains("undefined reference")};
   }
@@ -240,8 +241,12 @@ ProgramError own_error_in(std::string_view output, const std::vector<std::string
   if (has_failed && !is_report && std::ranges::none_of(starts, &Start::restarted)) {
     return first_error_in(output, files);
   }
-  const bool is_wanted = is_report || std::ranges::any_of(starts, &Start::exit_code) ||
-                         output.contains(unknown_option_text);
+  const bool is_wanted =
+      is_report || std::ranges::any_of(starts, &Start::exit_code) || has_option_error(output);
+  const std::string_view unflushed = unflushed_warning_in(output);
+  if (!unflushed.empty() && (!is_wanted || own.text.empty() || own.text.contains(unflushed))) {
+    return first_error_in(unflushed, {});
+  }
   return is_wanted ? own : ProgramError();
 }
 

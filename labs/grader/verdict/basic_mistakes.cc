@@ -12,6 +12,7 @@
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/ending.h"
 #include "labs/grader/verdict/last_start.h"
+#include "labs/grader/verdict/output_signs.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -122,8 +123,14 @@ void diagnose_unsent(const Model& model, const ExpectedTopic& wanted, const Expe
   if (!finding.advice.empty()) {
     return;
   }
+  const size_t queued = model.end ? unflushed_records_in(model.end->error.text) : 0;
   if (const Message gap = advice_for_gap(model, wanted); !gap.empty()) {
     finding.advice = gap;
+  } else if (queued > 0) {
+    finding.advice = plural(
+        "the producer ended with {} record still in its queue. Call {} after the last record",
+        "the producer ended with {} records still in its queue. Call {} after the last record",
+        queued, terms::flush);
   } else if (was_cut_off(model) && is_consumer_open(model) &&
              std::ranges::any_of(model.fetches, &Fetch::is_delivery)) {
     finding.advice =

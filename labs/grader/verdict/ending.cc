@@ -12,6 +12,7 @@
 #include "labs/grader/model/access_view.h"
 #include "labs/grader/model/action.h"
 #include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/output_signs.h"
 #include "labs/grader/verdict/planned_errors.h"
 #include "labs/local/os/process.h"
 
@@ -131,7 +132,7 @@ void note_own_error(const Model& model, const Start* crashed, Verdict& verdict) 
   if (verdict.ended_early()) {
     return;
   }
-  if (model.end->error.text.contains(unknown_option_text)) {
+  if (has_option_error(model.end->error.text)) {
     verdict.own_error = msg("a tool got a wrong option");
     verdict.error = model.end->error;
   } else if (has_fixed_address && std::ranges::none_of(model.requests, &Fact::by_program)) {
@@ -264,9 +265,14 @@ Ending ending_named(std::string_view word) {
 }
 
 Message ending_text(const Verdict& verdict) {
-  return verdict.ended_early() ? verdict.own_error
-                               : Message(ending_words.at(std::to_underlying(verdict.ending)).text,
-                                         std::vector<Message>());
+  if (verdict.ended_early()) {
+    return verdict.own_error;
+  }
+  const bool is_script = verdict.error.file == "run" || verdict.error.file.ends_with(".sh");
+  return verdict.ending == Ending::DidNotCompile && is_script
+             ? msg("the script has a syntax error")
+             : Message(ending_words.at(std::to_underlying(verdict.ending)).text,
+                       std::vector<Message>());
 }
 
 }  // namespace kraftlab

@@ -10,6 +10,7 @@
 #include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/full_run.h"
 #include "labs/grader/verdict/last_start.h"
+#include "labs/grader/verdict/output_signs.h"
 #include "labs/grader/verdict/rule.h"
 #include "labs/grader/verdict/step_checks.h"
 #include "labs/grader/verdict/undone_work.h"
@@ -182,6 +183,9 @@ void explain_ending(const Model& model, Verdict& verdict) {
   } else if (!verdict.error.text.empty() && !model.run.is_program_the_broker()) {
     Finding& failed = *std::ranges::find(verdict.findings, Outcome::Fail, &Finding::outcome);
     verdict.is_own_error = lead_with_error(model, verdict.error, failed);
+  } else if (unflushed_records_in(model.end->error.text) > 0 &&
+             std::ranges::count(verdict.decisive()->records, -1, &FoundRecord::offset) > 0) {
+    verdict.error = model.end->error;
   }
 }
 

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "labs/grader/verdict/ending.h"
+#include "labs/grader/verdict/output_signs.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/text_columns.h"
 #include "labs/local/os/words.h"
@@ -131,7 +132,8 @@ std::string render_fail(const Verdict& verdict, const Finding& finding, const St
   out += fmt::format("{}FAIL{}{}\n", begin, end, fail_heading(verdict, finding, style));
   add_line(out, style, msg("stages"), finding.stages);
   // The rule may have failed only because of the error.
-  const bool is_error_first = verdict.crashed() || verdict.is_own_error;
+  const bool is_error_first =
+      verdict.crashed() || verdict.is_own_error || unflushed_records_in(verdict.error.text) > 0;
   add_line(out, style, msg("program"),
            verdict.crashed() && verdict.error.text.empty() ? verdict.program : Message());
   add_line(out, style, msg("error"), is_error_first ? error_line(verdict.error) : Message());
