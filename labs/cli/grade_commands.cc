@@ -209,7 +209,8 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
                .time_limit_s = lab.time_limit_s,
                .seed = 0,
                .quiet = options.json || options.runs > 1 || is_sandboxed,
-               .separates_output = options.for_page};
+               .separates_output = options.for_page,
+               .starters = lab.folder / "app"};
   if (!options.json) {
     plan.announce_build = [words = translation_of(places)](const Message& line) {
       print_error(folded(words(line), columns_of_output(), 5));

@@ -94,16 +94,25 @@ std::optional<ProgramError> place_named_in(std::string_view line,
   return best;
 }
 
+bool is_at_own_line(const std::optional<ProgramError>& place, const IsOwnLine& is_own) {
+  return place && !place->file.empty() && is_own != nullptr && is_own(place->file, place->line);
+}
+
 // Python names the innermost call last, and the error below it. Other threads may print in between.
 // The last traceback has ended the program, but a SystemError only wraps the error of a callback.
-std::optional<ProgramError> last_traceback(OutputLines lines,
-                                           const std::vector<std::string>& files) {
+std::optional<ProgramError> last_traceback(OutputLines lines, const std::vector<std::string>& files,
+                                           const IsOwnLine& is_own) {
   const RE2 exception(R"((\w+\.)*[A-Z]\w*[a-z]\w*(: .*)?|(\w+\.)+\w+: .*)");
   std::optional<ProgramError> open;
   std::optional<ProgramError> last;
   for (const std::string& line : lines) {
     if (line.starts_with("  File \"")) {
-      open = place_named_in(line, files).value_or(open.value_or(ProgramError()));
+      const auto place = place_named_in(line, files);
+      // The place of a syntax error names no function, and is always the line to mark.
+      const bool is_call = line.contains(", in ");
+      if (!is_call || is_at_own_line(place, is_own) || !is_at_own_line(open, is_own)) {
+        open = place.value_or(open.value_or(ProgramError()));
+      }
     } else if (open && RE2::FullMatch(line, exception)) {
       open->text = line;
       open->is_of_syntax = RE2::PartialMatch(line, "^(Syntax|Indentation|Tab)Error");
@@ -134,8 +143,22 @@ std::optional<ProgramError> error_in_template(OutputLines lines, std::vector<std
   return std::nullopt;
 }
 
+// Returns the first line that the learner has written in a stack trace that begins with the
+// innermost call. An empty line ends the trace.
+std::optional<ProgramError> own_call_in(OutputLines trace, const std::vector<std::string>& files,
+                                        const IsOwnLine& is_own) {
+  for (size_t at = 0; at < trace.size() && !trace[at].empty(); ++at) {
+    auto place = is_indented(trace[at]) ? place_named_in(trace[at], files) : std::nullopt;
+    if (is_at_own_line(place, is_own)) {
+      return place;
+    }
+  }
+  return std::nullopt;
+}
+
 std::optional<ProgramError> error_with_place(OutputLines lines,
-                                             const std::vector<std::string>& files) {
+                                             const std::vector<std::string>& files,
+                                             const IsOwnLine& is_own) {
   if (auto error = error_in_template(lines, files)) {
     return error;
   }
@@ -153,6 +176,7 @@ std::optional<ProgramError> error_with_place(OutputLines lines,
       continue;
     }
     if (is_indented(line) && !thrown.empty()) {
+      error = own_call_in(lines.subspan(at), files, is_own).value_or(*error);
       error->text = thrown;
       return error;
     }
@@ -209,14 +233,15 @@ std::vector<std::string> lines_to_search(std::string_view output) {
 
 }  // namespace
 
-ProgramError first_error_in(std::string_view output, const std::vector<std::string>& files) {
+ProgramError first_error_in(std::string_view output, const std::vector<std::string>& files,
+                            const IsOwnLine& is_own) {
   // The limit is generous, because a schema registry gives its reasons at the end of a long
   // message.
   constexpr size_t text_bytes_max = 800;
   const std::vector<std::string> lines = lines_to_search(output);
   ProgramError error =
-      last_traceback(lines, files)
-          .value_or(error_with_place(lines, files).value_or(error_without_place(lines)));
+      last_traceback(lines, files, is_own)
+          .value_or(error_with_place(lines, files, is_own).value_or(error_without_place(lines)));
   // Prefer the registry's refusal of a schema. A reader with that schema fails at the same time,
   // but only the refusal lists all the reasons.
   constexpr std::string_view refusal = "Schema being registered is incompatible";
@@ -232,14 +257,15 @@ ProgramError first_error_in(std::string_view output, const std::vector<std::stri
 }
 
 ProgramError own_error_in(std::string_view output, const std::vector<std::string>& files,
-                          const std::vector<Start>& starts, const PlannedErrors& planned) {
-  const ProgramError own = first_error_in(without_planned_errors(output, planned), files);
+                          const std::vector<Start>& starts, const PlannedErrors& planned,
+                          const IsOwnLine& is_own) {
+  const ProgramError own = first_error_in(without_planned_errors(output, planned), files, is_own);
   const bool is_report = is_error_report(own, planned);
   const bool has_failed = std::ranges::any_of(starts, [](const Start& one) {
     return one.exit_code != 0 && !one.killed && !one.stopped && !one.idle && !one.timed_out;
   });
   if (has_failed && !is_report && std::ranges::none_of(starts, &Start::restarted)) {
-    return first_error_in(output, files);
+    return first_error_in(output, files, is_own);
   }
   const bool is_wanted =
       is_report || std::ranges::any_of(starts, &Start::exit_code) || has_option_error(output);

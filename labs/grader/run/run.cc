@@ -24,6 +24,7 @@
 #include "labs/grader/run/program_host.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/session_expiry.h"
+#include "labs/grader/run/starter_lines.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/grader/sandbox/sandbox.h"
 #include "labs/grader/verdict/check.h"
@@ -328,7 +329,10 @@ Result<RunFolder> run_solution(const LabCode& lab, const RunPlan& plan) {
     plan.announce(msg("lines of planned errors that are not shown: {}. They are in {}",
                       planned.folded_lines(), (plan.runs / claimed.id() / "errors.log").string()));
   }
-  end.error = own_error_in(output, source_files_in(plan.solution), end.starts, planned_errors);
+  StarterLines starter(plan.starters, plan.solution);
+  end.error =
+      own_error_in(output, source_files_in(plan.solution), end.starts, planned_errors,
+                   [&](const std::string& file, int line) { return starter.is_own(file, line); });
   end.client = name(client_in(plan.solution));
   end.unchecked = remarks;
   end.unchecked.merge(remarks_in_output(output));

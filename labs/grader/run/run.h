@@ -36,6 +36,7 @@ struct RunPlan {
   std::function<void(const Model&, const Standing&, int64_t idle_ms)> observe = nullptr;
   // Says which compiler or download the grader waits for, also in a trial and in a quiet run.
   std::function<void(const Message&)> announce_build = nullptr;
+  std::filesystem::path starters = {};  // The lab's folder `app`.
 };
 
 // The lab's own, that of its error probe, and the programs' machine (program_host.h).
