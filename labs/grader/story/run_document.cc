@@ -1,9 +1,11 @@
 #include "labs/grader/story/run_document.h"
 
+#include <algorithm>
 #include <deque>
 #include <utility>
 #include <vector>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/story/pictures/pictures.h"
 #include "labs/grader/story/quorum_timeline.h"
@@ -107,6 +109,17 @@ std::string quorum_of_recording(const std::vector<evidence::Entry>& entries) {
   return timeline.json();
 }
 
+// Returns when the learner's part of the run ended, or null if that is unknown. The error probe and
+// the stop of the brokers follow it.
+Json task_end_of(const Model& model) {
+  int64_t end_us = deed_time_us<action::BeginProbe>(model);
+  if (!model.incarnations.empty()) {
+    end_us = std::min(end_us,
+                      std::ranges::max(model.incarnations, {}, &Incarnation::ended_us).ended_us);
+  }
+  return end_us != INT64_MAX ? Json(end_us) : Json();
+}
+
 void append_story(std::string& json, const Story& story) {
   json += "{\"clients\":" + json_line(Json(story.clients)) + ",\"rows\":[";
   const char* separator = "";
@@ -146,6 +159,7 @@ std::string run_document(const std::vector<evidence::Entry>& entries, const Verd
   std::string json = "{\"run\":" + json_line(run) + ",\n\"end\":" + json_line(end) +
                      ",\n\"verdict\":" + (verdict != nullptr ? to_page_json(*verdict, words) : "null") +
  ",\n\"is_plain\":" + (is_plain ? "true" : "false") +
+                     ",\n\"task_end_us\":" + json_line(task_end_of(model)) +
                      ",\n\"pictures\":" + json_line(drawn) + ",\n\"entries\":[";
   printed.append_to(json);
   json += "],\"story\":";

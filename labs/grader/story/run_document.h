@@ -6,6 +6,7 @@
 //   verdict  as `./lab replay --json` prints it; null without a lab. Each finding has the frames that
 //            it names; the first one decided it. to_page_json() says what it has in addition
 //   is_plain whether the picture leaves out groups and producer ids
+//   task_end_us  when the last program ended, or the error probe began; null: unknown
 //   pictures data for the drawings next to the story: pictures/pictures.h
 //   entries  what the brokers recorded, in its order: run_entries.h says what each kind holds
 //   story    the clients, and the rows that tell the entries: story_builder.h

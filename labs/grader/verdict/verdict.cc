@@ -231,7 +231,8 @@ std::string verdict_json(const Verdict& verdict, const Translation* words) {
     }
     if (words != nullptr) {
       findings.back()["linked"] = {{"saw", linked(finding.saw, *words)},
-                                   {"fault", linked(finding.fault, *words)}};
+                                   {"fault", linked(finding.fault, *words)},
+                                   {"advice", linked(finding.advice, *words)}};
     }
   }
   const ProgramError& error = verdict.error;

@@ -38,7 +38,9 @@ class WorkerItems {
 
   std::map<int, Json> read() {
     for (const Transaction& transaction : model_.transactions) {
-      add_transaction(transaction);
+      if (transaction.began.by_program()) {
+        add_transaction(transaction);
+      }
     }
     for (const Record& record : model_.records) {
       if (record.transaction < 0 && record.is_committed() && is_of_worker(record)) {
