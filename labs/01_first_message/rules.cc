@@ -72,7 +72,7 @@ Finding topic_was_not_requested(const Model& model, const Message& expected) {
   for (const AdminChange& change : model.changes) {
     if (change.by_program() && change.api == kafka::ApiKey::CreateTopics) {
       return fail_with({expected,
-                        msg("frame {} names the topic {}, not {}", change.frame,
+                        msg("frame {}: the program names the topic {}, not {}", change.frame,
                             shown(change.topic), topic_name),
                         msg("correct the topic's name: it is {}", topic_name)},
                        !stored.empty());

@@ -44,7 +44,7 @@ void check_declaration(const LabFiles& lab, const Verdict& verdict, const Declar
   EXPECT_FALSE(failed->expected.empty() || failed->saw.empty());
   // The generic rules of a declarative lab cannot know why a program never sent a record.
   const bool has_unknown_cause =
-      !lab.declaration.empty() && failed->saw.english().contains("no Produce request carried it");
+      !lab.declaration.empty() && failed->saw.english().contains("the program did not send it to");
   EXPECT_TRUE(!failed->advice.empty() || has_unknown_cause) << "no advice";
   EXPECT_TRUE((failed->saw.english() + "\n" + failed->advice.english()).contains(declared.says))
       << "the verdict must say: " << declared.says;

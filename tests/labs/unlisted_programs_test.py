@@ -75,7 +75,7 @@ def test_a_guess_that_the_batch_arrived_is_no_way_to_pay(tmp_path):
         verdict = judged(tmp_path / str(turn), "08", PAY_ONE_BY_ONE.replace("ARRIVED", "True"))
         if verdict["findings"][0]["outcome"] == "FAIL":
             break
-    expect_fail(verdict, "08.1", "carried it and got no answer")
+    expect_fail(verdict, "08.1", "it was sent and got no answer")
 
 
 def test_who_reads_the_log_before_paying_again_needs_no_producer_id(tmp_path):
@@ -85,7 +85,7 @@ def test_who_reads_the_log_before_paying_again_needs_no_producer_id(tmp_path):
 
 @pytest.mark.parametrize("change, saw, advice", [
     ('"acks": 0', "acks = 0", "acks=all"),
-    ('"acks": "all"', "no Produce request carried it", "read the file to its end"),
+    ('"acks": "all"', "the program did not send it to", "read the file to its end"),
 ])
 def test_what_is_missing_has_its_own_advice(change, saw, advice, tmp_path):
     verdict = judged(tmp_path, "08", CONFLUENT + """
@@ -188,8 +188,8 @@ producer.flush()
     ("01", "#!/bin/sh\nkafka-topics.sh --bootstrap-server $BOOTSTRAP --create --topic cities\n"
      + CONFLUENT.removeprefix("#!/bin/sh\n")
      + UNACKNOWLEDGED.replace("NAME", "'cities.txt'").replace("TOPIC", "'cities'"), "01.3",
-     "no Fetch names more-cities"),
-    ("02", WITHOUT_THE_GROUP, "02.3", "no Fetch names payments"),
+     "no consumer asked for the records of more-cities"),
+    ("02", WITHOUT_THE_GROUP, "02.3", "no consumer asked for the records of payments"),
     ("04", RECEIPTS.replace("EXTRA", "('orders', b'order', b'key')"), "04.1", "does not belong in orders"),
     ("04", RECEIPTS.replace("EXTRA", "('receipts', b'0/99', b'key')"), "04.6", "does not belong in receipts"),
     ("05", CONFLUENT + UNACKNOWLEDGED.replace("NAME", "'segments.txt'").replace("TOPIC", "'decoded'"),

@@ -266,11 +266,11 @@ bool is_still_reading(const Model& model, std::string_view input) {
 Finding check_fetched(const Model& model, const std::string& topic, const Message& expected) {
   if (const auto fetches = model.fetches_from(topic); !fetches.empty()) {
     return pass_with(expected,
-                     msg("frame {}: Fetch from offset {}", fetches[0].frame, fetches[0].offset),
+                     msg("frame {}: the consumer reads from offset {}", fetches[0].frame, fetches[0].offset),
                      fetches);
   }
   Finding finding = fail_with(
-      {expected, msg("no Fetch names {}", topic),
+      {expected, msg("no consumer asked for the records of {}", topic),
        model.client == Client::Shell
            ? msg("a broker sends records only to a consumer that asks. Read {} with "
                  "kafka-console-consumer.sh",
@@ -288,8 +288,8 @@ Finding check_fetched(const Model& model, const std::string& topic, const Messag
   }
   const auto other = std::ranges::find_if(model.fetches, &Fact::by_program);
   if (!diagnose_unread(model, topic, finding) && other != model.fetches.end()) {
-    finding.saw =
-        msg("{}; frame {} reads the topic {}", finding.saw, other->frame, shown(other->topic));
+    finding.saw = msg("{}; the program reads the topic {} (frame {})", finding.saw,
+                      shown(other->topic), other->frame);
     finding.advice = msg("correct the topic's name: it is {}", topic);
   }
   return finding;
@@ -307,7 +307,7 @@ Finding check_all_delivered(const Model& model, const std::string& topic, const 
     delivered += std::ranges::any_of(fetches, has_it) ? 1 : 0;
   }
   const Fetch& first = fetches.front();
-  const Message saw = msg("frame {}: the first Fetch asks from offset {}; {} of {} records came",
+  const Message saw = msg("frame {}: the consumer starts at offset {}; {} of {} records came",
                           first.frame, first.offset, delivered, all);
   if (delivered == all) {
     return pass_with(expected, saw, fetches);

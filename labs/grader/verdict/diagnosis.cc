@@ -39,7 +39,7 @@ Message refused_name(const Model& model, std::string_view topic) {
     if (lookup.by_program() && lookup.error > 0 && lookup.topic != topic &&
         model.topic(lookup.topic) == nullptr && !is_planned_topic(model, lookup.topic) &&
         !is_meant_for_other(model, lookup.topic, topic)) {
-      return msg("frame {} names the topic {}, and the broker answered {}", lookup.frame,
+      return msg("frame {}: the program names the topic {}, and the broker answered {}", lookup.frame,
                  shown(lookup.topic), kafka::name(static_cast<kafka::ErrorCode>(lookup.error)));
     }
   }
@@ -90,9 +90,9 @@ Message advice_on_error_handler(const Model& model, const Fact& rejected) {
   });
   if (diverted != model.records.end()) {
     return msg(
-        "after that error, frame {} wrote {} to the topic {}, which the lab does not have. Send "
-        "the rejected record again, or end the program",
-        diverted->frame, shown(diverted->value.value_or("")), shown(diverted->topic));
+        "after that error, the program wrote {} to the topic {} (frame {}), which the lab does not "
+        "have. Send the rejected record again, or end the program",
+        shown(diverted->value.value_or("")), shown(diverted->topic), diverted->frame);
   }
   const auto record = std::ranges::find(model.records, rejected.frame, &Record::frame);
   std::set<uint64_t> attempts;
@@ -126,10 +126,10 @@ Message advice_on_commit_at_exit(const Model& model, const Fact& rejected) {
     return {};
   }
   return msg(
-      "after that error, frame {} committed offset {}, and then the program exited. That commit "
+      "after that error, the program committed offset {} (frame {}), and then exited. That commit "
       "skips the rejected record. Check each write, and do not commit after a failed one, not even "
       "in a final cleanup",
-      commit->frame, commit->offset);
+      commit->offset, commit->frame);
 }
 
 }  // namespace
@@ -141,27 +141,35 @@ Message fate_line(const Model& model, const ExpectedTopic& wanted, const Expecte
       continue;
     }
     if (record.fate == Fate::Open) {
-      return msg("frame {} carried it in a transaction that never ended", record.frame);
+      return msg("it was sent in a transaction that never ended (frame {})", record.frame);
     }
     if (record.fate == Fate::Aborted) {
-      return msg("frame {} carried it in a transaction that was aborted", record.frame);
+      return msg("it was sent in a transaction that was aborted (frame {})", record.frame);
     }
     if (record.fate == Fate::Truncated) {
-      return msg("frame {} carried it, and the next leader did not have it", record.frame);
+      return msg("it was sent (frame {}), but the next leader did not have it", record.frame);
     }
     if (model.exchanges.at(record.frame - 1).fault.is(FaultAction::Crash)) {
-      return msg("frame {} carried it, but the grader killed the program then", record.frame);
+      return msg("it was sent (frame {}), but the grader killed the program then", record.frame);
     }
     if (record.acks == 0) {
-      return msg("frame {} carried it with acks = 0: the client gets no confirmation",
+      return msg("it was sent with acks = 0 (frame {}): the client gets no confirmation",
                  record.frame);
     }
-    return record.error == no_answer
-               ? msg("frame {} carried it and got no answer", record.frame)
-               : msg("frame {} carried it and got {}; the client did not retry", record.frame,
-                     kafka::name(static_cast<kafka::ErrorCode>(record.error)));
+    if (record.error == no_answer) {
+      return msg("it was sent and got no answer (frame {})", record.frame);
+    }
+    const std::string_view error = kafka::name(static_cast<kafka::ErrorCode>(record.error));
+    const auto is_attempt = [&](const Record& one) {
+      return one.topic == wanted.topic && carries(one, wanted, missing) && one.error > 0;
+    };
+    return std::ranges::count_if(model.records, is_attempt) > 1
+               ? msg("the last of several attempts to send it got {} (frame {})", error,
+                     record.frame)
+               : msg("it was sent and got {} (frame {}); the client did not retry", error,
+                     record.frame);
   }
-  return msg("no Produce request carried it");
+  return msg("the program did not send it to {}", wanted.topic);
 }
 
 Message misspelling_of(const Model& model, std::string_view topic) {
@@ -172,7 +180,7 @@ Message misspelling_of(const Model& model, std::string_view topic) {
     for (const auto& fact : facts) {
       if (fact.by_program() && fact.topic != topic && !is_planned_topic(model, fact.topic) &&
           diagnoses::is_similar_name(fact.topic, std::string(topic))) {
-        return msg("frame {} names the topic {}, not {}", fact.frame, shown(fact.topic), topic);
+        return msg("frame {}: the program names the topic {}, not {}", fact.frame, shown(fact.topic), topic);
       }
     }
     return Message();

@@ -7,7 +7,7 @@
 
 namespace kraftlab {
 
-// Says what became of a missing record, as in "frame 12 carried it and got NOT_ENOUGH_REPLICAS".
+// Says what became of a missing record, as in "it was sent and got no answer (frame 12)".
 Message fate_line(const Model& model, const ExpectedTopic& wanted, const ExpectedRecord& missing);
 
 // Reports a misspelled topic name, as in "frame 7 names the topic "citys", not cities". The message

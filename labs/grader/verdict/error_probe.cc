@@ -214,7 +214,8 @@ class ProbeRun {
     }
     Finding finding = fail_with(
         {.expected = expected,
-         .saw = msg("after frame {}, the program kept running, but did not store its results in {}",
+         .saw = msg("after the rejection (frame {}), the program kept running, but did not store "
+                    "its results in {}",
                     rejected.frame, rejected.topic)});
     finding.headline = msg("the program was stuck after a rejected write");
     rejected.is_rejected = true;

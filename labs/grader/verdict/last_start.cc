@@ -21,6 +21,22 @@ struct LastDelivery : Fact {
   int64_t last = 0;
 };
 
+// Names a request by what the learner's code asked for, if a call of the client stands for it.
+Message request_words(kafka::ApiKey api) {
+  using kafka::ApiKey;
+  if (api == ApiKey::Produce) {
+    return msg("write");
+  }
+  if (api == ApiKey::OffsetCommit || api == ApiKey::TxnOffsetCommit) {
+    return msg("commit of offsets");
+  }
+  if (api == ApiKey::JoinGroup || api == ApiKey::SyncGroup) {
+    return msg("request to join the group");
+  }
+  return api == ApiKey::Fetch || api == ApiKey::ShareFetch ? msg("request for records")
+                                           : msg("{} request", kafka::name(api));
+}
+
 // One start of a program that the grader has stopped because it made no progress.
 class StuckStart {
  public:
@@ -47,8 +63,8 @@ class StuckStart {
 
   [[nodiscard]] Message obstacle() const {
     if (const Fact* held = held_request()) {
-      const Message waiting = msg("{} was waiting for the response to its {} of frame {}", name(),
-                                  kafka::name(api_of(*held)), held->frame);
+      const Message waiting = msg("{} was waiting for the response to its {} (frame {})", name(),
+                                  request_words(api_of(*held)), held->frame);
       return api_of(*held) == kafka::ApiKey::JoinGroup
                  ? msg("{}. A group waits until each of its members has joined or timed out",
                        waiting)
@@ -64,9 +80,9 @@ class StuckStart {
   [[nodiscard]] Message last_steps() const {
     if (const Fact* rejected = last_rejection()) {
       return msg(
-          "{} stored nothing after the broker had rejected its {} in frame {}. Keep trying, or end "
+          "{} stored nothing after the broker had rejected its {} (frame {}). Keep trying, or end "
           "the program",
-          name(), kafka::name(api_of(*rejected)), rejected->frame);
+          name(), request_words(api_of(*rejected)), rejected->frame);
     }
     if (delivery_) {
       return msg("{}. Check what it does with those records", last_delivery());
@@ -74,8 +90,8 @@ class StuckStart {
     auto requests = model_->requests | std::views::reverse;
     const auto last = std::ranges::find_if(requests, [&](auto& one) { return has_sent(one); });
     return last == requests.end() ? msg("{} sent no request", name())
-                                  : msg("{} got no records. Its last request was {} in frame {}",
-                                        name(), kafka::name(api_of(*last)), last->frame);
+                                  : msg("{} got no records, and sent nothing after its {} (frame {})",
+                                        name(), request_words(api_of(*last)), last->frame);
   }
 
  private:
@@ -111,7 +127,7 @@ class StuckStart {
     }
     const Message fetched = msg("{} last fetched {}", name(), joined(topics, ", "));
     return since_write_.empty()
-               ? msg("{}, and last wrote to {} in frame {}", fetched, write_->topic, write_->frame)
+               ? msg("{}, and last wrote to {} (frame {})", fetched, write_->topic, write_->frame)
                : msg("{}, and wrote nothing after that", fetched);
   }
 

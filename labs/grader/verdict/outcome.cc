@@ -30,9 +30,10 @@ Message difference_line(const Model& model, const ExpectedTopic& wanted, const D
     case Kind::Surplus:
       return msg("frame {}: {} does not belong in {}", record.frame, text, wanted.topic);
     case Kind::Repeated:
-      return msg("frame {}: {} is in {} again, at offset {}; frame {} stored it at offset {}",
-                 record.frame, text, wanted.topic, record.offset, first.earlier.frame,
-                 first.earlier.offset);
+      return msg(
+          "frame {}: {} is in {} again, at offset {}; it was first stored at offset {} (frame {})",
+          record.frame, text, wanted.topic, record.offset, first.earlier.offset,
+          first.earlier.frame);
     case Kind::Misordered:
       return msg("frame {}: {} is at offset {} of {}, but belongs before {} at offset {}",
                  record.frame, text, record.offset, wanted.topic,
@@ -219,9 +220,11 @@ Finding check_scope(const Model& model, const Scope& scope) {
       const std::string_view api = kafka::name(
           static_cast<kafka::ApiKey>(model.exchanges.at(change.frame - 1).header.api_key));
       const Message request = joined({verbatim(api), verbatim(told(change.topic))}, " ");
-      return fail_with(
-          {expected, msg("frame {}: the program sent {}", change.frame, request), remove},
-          change.error == 0);
+      const Message saw = change.api == kafka::ApiKey::CreateTopics
+                              ? msg("frame {}: the program created the topic {}", change.frame,
+                                    shown(change.topic))
+                              : msg("frame {}: the program sent {}", change.frame, request);
+      return fail_with({expected, saw, remove}, change.error == 0);
     }
   }
   for (const Record& record : model.records) {

@@ -20,7 +20,7 @@ std::optional<Finding> check_not_read_back(const Model& model, std::string_view 
   };
   const auto failure = [&](const Message& saw) {
     return fail_with({msg("the records of {} come from the delivery reports", summary),
-                      msg("{}, before frame {} wrote to {}", saw, last.frame, summary), advice},
+                      msg("{}, before it wrote to {} (frame {})", saw, summary, last.frame), advice},
                      true);
   };
   for (const Fetch& fetch : model.fetches_from(topic)) {

@@ -198,7 +198,7 @@ TEST_F(FirstMessage, ATwiceWrittenCityFailsRule2) {
 TEST_F(FirstMessage, NoConsumerFailsRule3) {
   create_topic();
   produce(cities());
-  expect_fail("01.3", "no Fetch names more-cities");
+  expect_fail("01.3", "no consumer asked for the records of more-cities");
 }
 
 TEST_F(FirstMessage, ReadingFromTheEndFailsRule4) {

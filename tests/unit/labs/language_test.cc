@@ -33,9 +33,9 @@ TEST(Translation, WhatALearnerSentStaysAsItIs) {
 }
 
 TEST(Translation, TheCatalogOfALabGoesBeforeTheGraders) {
-  const Message fate = msg("no Produce request carried it");
-  EXPECT_EQ(into("ru", "08_idempotence")(fate), "нет ни в одном запросе Produce");
-  EXPECT_EQ(into("ru", "07_acks")(fate), "его нет ни в одном запросе Produce для orders");
+  const Message fate = msg("the program did not send it to {}", "orders");
+  EXPECT_EQ(into("ru", "08_idempotence")(fate), "в orders программа этого не отправила");
+  EXPECT_EQ(into("ru", "07_acks")(fate), "программа не отправила его в orders");
 }
 
 TEST(Translation, TheVariableLanguageHasNoSay) {
