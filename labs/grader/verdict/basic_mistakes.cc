@@ -265,9 +265,10 @@ bool is_still_reading(const Model& model, std::string_view input) {
 
 Finding check_fetched(const Model& model, const std::string& topic, const Message& expected) {
   if (const auto fetches = model.fetches_from(topic); !fetches.empty()) {
-    return pass_with(expected,
-                     msg("frame {}: the consumer reads from offset {}", fetches[0].frame, fetches[0].offset),
-                     fetches);
+    return pass_with(
+        expected,
+        msg("frame {}: the consumer reads from offset {}", fetches[0].frame, fetches[0].offset),
+        fetches);
   }
   Finding finding = fail_with(
       {expected, msg("no consumer asked for the records of {}", topic),

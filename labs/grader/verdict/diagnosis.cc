@@ -39,8 +39,9 @@ Message refused_name(const Model& model, std::string_view topic) {
     if (lookup.by_program() && lookup.error > 0 && lookup.topic != topic &&
         model.topic(lookup.topic) == nullptr && !is_planned_topic(model, lookup.topic) &&
         !is_meant_for_other(model, lookup.topic, topic)) {
-      return msg("frame {}: the program names the topic {}, and the broker answered {}", lookup.frame,
-                 shown(lookup.topic), kafka::name(static_cast<kafka::ErrorCode>(lookup.error)));
+      return msg("frame {}: the program names the topic {}, and the broker answered {}",
+                 lookup.frame, shown(lookup.topic),
+                 kafka::name(static_cast<kafka::ErrorCode>(lookup.error)));
     }
   }
   return {};
@@ -180,7 +181,8 @@ Message misspelling_of(const Model& model, std::string_view topic) {
     for (const auto& fact : facts) {
       if (fact.by_program() && fact.topic != topic && !is_planned_topic(model, fact.topic) &&
           diagnoses::is_similar_name(fact.topic, std::string(topic))) {
-        return msg("frame {}: the program names the topic {}, not {}", fact.frame, shown(fact.topic), topic);
+        return msg("frame {}: the program names the topic {}, not {}", fact.frame,
+                   shown(fact.topic), topic);
       }
     }
     return Message();

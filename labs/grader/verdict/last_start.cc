@@ -34,7 +34,7 @@ Message request_words(kafka::ApiKey api) {
     return msg("request to join the group");
   }
   return api == ApiKey::Fetch || api == ApiKey::ShareFetch ? msg("request for records")
-                                           : msg("{} request", kafka::name(api));
+                                                           : msg("{} request", kafka::name(api));
 }
 
 // One start of a program that the grader has stopped because it made no progress.
@@ -89,9 +89,10 @@ class StuckStart {
     }
     auto requests = model_->requests | std::views::reverse;
     const auto last = std::ranges::find_if(requests, [&](auto& one) { return has_sent(one); });
-    return last == requests.end() ? msg("{} sent no request", name())
-                                  : msg("{} got no records, and sent nothing after its {} (frame {})",
-                                        name(), request_words(api_of(*last)), last->frame);
+    return last == requests.end()
+               ? msg("{} sent no request", name())
+               : msg("{} got no records, and sent nothing after its {} (frame {})", name(),
+                     request_words(api_of(*last)), last->frame);
   }
 
  private:

@@ -220,10 +220,10 @@ Finding check_scope(const Model& model, const Scope& scope) {
       const std::string_view api = kafka::name(
           static_cast<kafka::ApiKey>(model.exchanges.at(change.frame - 1).header.api_key));
       const Message request = joined({verbatim(api), verbatim(told(change.topic))}, " ");
-      const Message saw = change.api == kafka::ApiKey::CreateTopics
-                              ? msg("frame {}: the program created the topic {}", change.frame,
-                                    shown(change.topic))
-                              : msg("frame {}: the program sent {}", change.frame, request);
+      const Message saw =
+          change.api == kafka::ApiKey::CreateTopics
+              ? msg("frame {}: the program created the topic {}", change.frame, shown(change.topic))
+              : msg("frame {}: the program sent {}", change.frame, request);
       return fail_with({expected, saw, remove}, change.error == 0);
     }
   }

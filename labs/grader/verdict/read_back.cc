@@ -19,9 +19,10 @@ std::optional<Finding> check_not_read_back(const Model& model, std::string_view 
     return look.by_program() && look.is_acknowledged() && look.handled_us < last.arrived_us;
   };
   const auto failure = [&](const Message& saw) {
-    return fail_with({msg("the records of {} come from the delivery reports", summary),
-                      msg("{}, before it wrote to {} (frame {})", saw, summary, last.frame), advice},
-                     true);
+    return fail_with(
+        {msg("the records of {} come from the delivery reports", summary),
+         msg("{}, before it wrote to {} (frame {})", saw, summary, last.frame), advice},
+        true);
   };
   for (const Fetch& fetch : model.fetches_from(topic)) {
     if (fetch.high_watermark > 0 && is_before_last(fetch)) {

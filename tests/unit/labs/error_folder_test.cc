@@ -106,5 +106,22 @@ TEST(OwnError, MayComeFromSqlOrAThreadOfAProgramThatLivesOn) {
   EXPECT_EQ(own_error_text("started\n", starts), "");
 }
 
+TEST(OwnError, MayBeAWarningAboutAMissingFlush) {
+  const std::string warning = "Producer terminating with 44 messages (9 bytes) still in queue";
+  const std::string output = "hello\n%4|1.2|TERMINATE|rdkafka#producer-1| [thrd:app]: " + warning;
+  EXPECT_EQ(own_error_text(output + "\n", {{}}, "02"), warning);
+  const std::string crash = "\n  File \"/w/main.py\", line 8, in work\nKeyError: 'x'\n";
+  EXPECT_EQ(own_error_text(output + crash, {{.exit_code = 1}}, "02"), "KeyError: 'x'");
+}
+
+TEST(OwnError, MayBeAToolsComplaintAboveItsUsage) {
+  for (const std::string complaint :
+       {"Missing required argument \"[reassignment-json-file]\"",
+        "Option \"[throttle]\" can't be used with action \"[verify]\""}) {
+    EXPECT_EQ(own_error_text("moving\n" + complaint + "\nOption  Description\n", {{}}, "25"),
+              complaint);
+  }
+}
+
 }  // namespace
 }  // namespace kraftlab
