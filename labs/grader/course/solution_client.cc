@@ -147,15 +147,6 @@ std::map<std::string, std::string> places_of_calls_in(const std::filesystem::pat
   return found;
 }
 
-std::map<std::string, std::string> remarks_in_output(std::string_view output) {
-  static const RE2 queued(R"(Producer terminating with (\d{1,9}) message)");
-  std::string count;
-  if (!RE2::PartialMatch(re2::StringPiece(output.data(), output.size()), queued, &count)) {
-    return {};
-  }
-  return {{queued_key, count}};
-}
-
 Client client_in(const std::filesystem::path& solution) {
   struct Import {
     std::string_view text;

@@ -27,9 +27,4 @@ inline constexpr const char* consumer_key = "consumer";           // The consume
 inline constexpr const char* offset_reset_key = "offset-reset";   // The setting auto.offset.reset.
 std::map<std::string, std::string> places_of_calls_in(const std::filesystem::path& solution);
 
-// Under this key, remarks_in_output() returns how many records were still in the queue of a
-// producer when the program destroyed it. Only librdkafka reports that.
-inline constexpr const char* queued_key = "queued";
-std::map<std::string, std::string> remarks_in_output(std::string_view output);
-
 }  // namespace kraftlab

@@ -335,7 +335,6 @@ Result<RunFolder> run_solution(const LabCode& lab, const RunPlan& plan) {
                    [&](const std::string& file, int line) { return starter.is_own(file, line); });
   end.client = name(client_in(plan.solution));
   end.unchecked = remarks;
-  end.unchecked.merge(remarks_in_output(output));
   TRY(finish_evidence(folder, end));
   return claimed;
 }

@@ -4,7 +4,6 @@
 #include <tuple>
 
 #include "broker/base/edit_distance.h"
-#include "broker/base/text.h"
 #include "labs/grader/course/solution_client.h"
 #include "labs/grader/diagnoses/error_table.h"
 #include "labs/grader/model/group_view.h"
@@ -24,7 +23,7 @@ bool was_cut_off(const Model& model) {
   });
 }
 
-// Returns what the program's files or output show under this key (solution_client.h), or "".
+// Returns what the program's files show under this key (solution_client.h), or "".
 std::string remark_on(const Model& model, const std::string& key) {
   return model.end && model.end->unchecked.contains(key) ? model.end->unchecked.at(key) : "";
 }
@@ -37,15 +36,13 @@ Message advice_for_known_write(const Model& model, const std::string& topic) {
   if (write.empty()) {
     return {};
   }
-  if (const auto queued = kafka::parse_number<int64_t>(remark_on(model, queued_key))) {
-    const Message fact =
-        plural("your program ended with {} record still queued",
-               "your program ended with {} records still queued", *queued);
-    return unflushed.empty()
-               ? msg("{}. After the last write at {}, let {} wait without a timeout", fact, write,
-                     terms::flush)
-               : msg("{}. Call {} at the end of the function that writes at {}", fact, terms::flush,
-                     write);
+  if (const size_t queued = unflushed_records_in(model.end->error.text); queued > 0) {
+    const Message fact = plural("your program ended with {} record still queued",
+                                "your program ended with {} records still queued", queued);
+    return unflushed.empty() ? msg("{}. After the last write at {}, let {} wait without a timeout",
+                                   fact, write, terms::flush)
+                             : msg("{}. Call {} at the end of the function that writes at {}", fact,
+                                   terms::flush, write);
   }
   return unflushed.empty()
              ? msg("the write at {} never got this value. Check that your program passes each "
@@ -123,14 +120,8 @@ void diagnose_unsent(const Model& model, const ExpectedTopic& wanted, const Expe
   if (!finding.advice.empty()) {
     return;
   }
-  const size_t queued = model.end ? unflushed_records_in(model.end->error.text) : 0;
   if (const Message gap = advice_for_gap(model, wanted); !gap.empty()) {
     finding.advice = gap;
-  } else if (queued > 0) {
-    finding.advice = plural(
-        "the producer ended with {} record still in its queue. Call {} after the last record",
-        "the producer ended with {} records still in its queue. Call {} after the last record",
-        queued, terms::flush);
   } else if (was_cut_off(model) && is_consumer_open(model) &&
              std::ranges::any_of(model.fetches, &Fetch::is_delivery)) {
     finding.advice =
