@@ -155,10 +155,15 @@ def test_the_pages_fit_a_phone(console: FakeConsole, status: Json, address: str)
     assert max(edges) <= 360
 
 
-def test_a_pass_beside_the_course_leads_to_the_other_drills(console: FakeConsole, status: Json) -> None:
+def test_a_pass_leads_to_the_next_step_of_the_path_and_offers_the_other_drills(
+    console: FakeConsole, status: Json
+) -> None:
     status["last_check"] = {"verdict": "passed", "headline": "Passed", "findings": [], "advice": ""}
+    step = {"kind": "lab", "id": "04", "title": "Keys", "part": "", "address": "/lab/04", "on_path": True}
+    console.answers["/api/path"]["ahead"] = [step]
     console.open("/drill")
-    expect(console.page.locator(".plain.strong")).to_have_attribute("href", "/drills")
+    expect(console.page.locator(".plain.strong")).to_have_attribute("href", "/lab/04")
+    expect(console.page.locator(".drill-actions").get_by_role("link", name="All drills")).to_be_visible()
 
 
 @pytest.mark.usefixtures("status")

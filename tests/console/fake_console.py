@@ -38,7 +38,7 @@ class FakeConsole:
             "/api/topics": {"topics": []},
             "/api/customers": {"state": "none"},
             "/api/schemas": {"registry": False, "subjects": []},
-            "/api/path": {"steps": [], "ahead": [], "experiments": {}},
+            "/api/path": {"path": "", "steps": [], "paths": [], "ahead": [], "experiments": {}},
             "/api/failover": {"slow": False},
         }
         page.on("pageerror", lambda error: self.trouble.append(str(error)))

@@ -1,21 +1,20 @@
-"""The page of the course, its progress, and where the blue buttons lead. whole_path_test.py walks all of it."""
+"""The page of the course, its progress, and where the blue buttons lead. whole_path_test.py walks each path."""
 
 import json
 import os
 import re
 import sys
 import time
-import tomllib
 
 import pytest
 from playwright.sync_api import expect
 
 from support.consoles import Console
 from support.course_console import PAGE, CourseConsole, copy_of_course
-from support.folders import ROOT
+from support.course_paths import STEPS, store_progress
 from support.grading import kraftlab
 
-PATH = [step for part in tomllib.loads((ROOT / "labs/chapters.toml").read_text())["path"] for step in part["steps"]]
+PATH = STEPS["first"]
 
 
 @pytest.fixture
@@ -38,11 +37,6 @@ def blue(page):
     return page.locator(".strong:visible")
 
 
-def store_progress(state, steps):
-    lines = [f"passed\t{step}\t2026-01-01T00:00:00Z\t\n" for step in steps]
-    (state / "progress.tsv").write_text("# kraftlab progress 1\n" + "".join(lines))
-
-
 def done_in_terminal(state):
     return [step["id"] for step in json.loads(kraftlab(state, "list", "--json").stdout)["path"] if step["done"]]
 
@@ -62,17 +56,49 @@ def test_the_course_leads_to_the_first_open_step_and_then_to_its_last_page(cours
     expect(blue(page)).to_have_text("See what you can do now →")
     blue(page).click()
     expect(page.get_by_role("list", name="What you can do now").get_by_role("listitem")).to_have_count(len(PATH))
-    expect(blue(page)).to_have_attribute("href", "/lab/03")
+    expect(page.get_by_role("region", name="Other paths").get_by_role("heading", level=3)).to_have_text(
+        ["Ship a service", "Run a cluster"]
+    )
+    expect(blue(page)).to_have_text("Next path: Ship a service →")
+    blue(page).click()
+    expect(page).to_have_url(f"{course.address}/lab/07")
+    assert kraftlab(course.state, "list").stdout.startswith('Your path is "Ship a service"')
 
 
-def test_a_passed_lab_leads_along_the_path_and_otherwise_along_the_chapters(course, page):
+def test_a_card_shows_another_path_and_only_its_button_chooses_it(course, page):
+    page.goto(f"{course.address}/course")
+    page.get_by_role("link", name="Run a cluster").click()
+    expect(page.get_by_role("heading", level=1)).to_have_text("Run a cluster")
+    expect(page.get_by_role("link", name="Your path")).to_contain_text("First steps")
+    assert course.json("GET", "/api/path")["path"] == "first"
+    blue(page).click()
+    expect(page.get_by_role("banner")).to_contain_text(f"1 of {len(STEPS['cluster'])}")
+    assert kraftlab(course.state, "list").stdout.startswith('Your path is "Run a cluster"')
+
+    kraftlab(course.state, "path", "service")
+    page.get_by_role("link", name="Course", exact=True).click()
+    expect(blue(page)).to_have_text("Start: Acks and delivery reports →")
+    assert "first, service, cluster" in course.json("POST", "/api/path", {"path": "x\n"}, status=404)["next"]
+
+
+def test_after_all_paths_the_blue_button_leads_into_no_lab(course, page):
+    store_progress(course.state, [*(step for steps in STEPS.values() for step in steps), "20"])
+    page.goto(f"{course.address}/lab/20/solutions")
+    page.get_by_role("link", name="See what you can do now").click()
+    expect(blue(page)).to_have_attribute("href", "/labs")
+
+
+def test_a_passed_lab_leads_to_the_next_step_of_the_learners_path(course, page):
     for lab, done, onward in [
         ("02", ["02"], "/lab/04"),
         ("04", ["04"], "/experiments/delivery"),
         ("04", ["04", "delivery-experiment", "group-experiment"], "/lab/10"),
         ("13", PATH[1:], "/start"),
-        ("02", PATH, "/lab/03"),
-        ("05", ["05"], "/lab/06"),
+        ("05", ["start-experiment", "05"], "/experiments/partitions"),
+        ("08", ["08"], "/lab/11"),
+        ("25", ["25"], "/quorum"),
+        ("25", ["service", "25"], "/lab/07"),
+        ("31", ["31"], "/course/fault-search"),
     ]:
         store_progress(course.state, done)
         page.goto(f"{course.address}/lab/{lab}/solutions")
@@ -86,14 +112,14 @@ def test_a_passed_lab_leads_along_the_path_and_otherwise_along_the_chapters(cour
         (["02"], "04"),  # the path returns to a skipped lab only at its end
         (["02", "04", "10", "13"], "01"),
         (["01", "leader-experiment"], "02"),
-        (["01", "05"], "06"),
-        (["01", "05", "start-experiment"], "02"),
-        (PATH, "03"),
+        (["01", "05"], "02"),
+        (PATH, "07"),
+        (["cluster", "03", "06", "25"], "15"),
     ],
 )
 def test_the_terminal_and_the_page_name_the_same_next_lab(course, done, lab):
     store_progress(course.state, done)
-    assert kraftlab(course.state, "list").stdout.endswith(f"Next: ./lab start {lab}\n")
+    assert set(re.findall(r"lab start (\d+)", kraftlab(course.state, "list").stdout)) == {lab}
     assert json.loads(kraftlab(course.state, "list", "--json").stdout)["next"] == lab
     for address in ("/api/path", "/api/labs", "/api/labs/02"):
         assert course.json("GET", address)["next"]["id"] == lab
@@ -113,7 +139,7 @@ def test_what_a_browser_has_remembered_joins_the_stored_progress(course, page, n
 
 
 def test_only_an_experiment_can_be_marked_as_done(course):
-    for wrong in ("01", "drill-porto", "x\n"):
+    for wrong in ("01", "drill-porto", "first-drill", "fault-search", "x\n"):
         assert "there is no experiment" in course.json("POST", "/api/path", {"done": wrong}, status=404)["error"]
     course.json("POST", "/api/path", {}, status=400)
     for _ in range(2):
@@ -126,6 +152,9 @@ def test_a_read_only_console_shows_what_the_browser_has_remembered(tmp_path, pag
         page.add_init_script("localStorage.setItem('start-experiment', 'done')")
         page.goto(f"{course.address}/course")
         expect(blue(page)).to_have_text("Continue: Where does a record go? →")
+        page.get_by_role("link", name="Ship a service").click()
+        page.get_by_role("button", name="Take this path").click()
+        expect(page).to_have_url(f"{course.address}/lab/07")
         expect(page.get_by_role("alert")).to_have_count(0)
     assert done_in_terminal(tmp_path) == []
 

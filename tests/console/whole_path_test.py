@@ -1,26 +1,40 @@
-"""From ./lab up along the path, without a terminal."""
+"""From ./lab up along each path, with real grades. path_buttons_test.py is the quick form."""
 
 import re
-import tomllib
+import shutil
+import subprocess
+import sys
 
 import pytest
-from drill_steps import solve_last_drill
+from drill_steps import check_until_passed, solve_last_drill, start_drill
 from experiment_page import SLOW, button, picture, walk_to_end
-from lab_page import BLUE_BUTTON, click_blue_button, take_to_pass
+from lab_page import BLUE_BUTTON, GRADED, click_blue_button, take_to_pass
 from playwright.sync_api import expect
 
 from support import nodes
+from support.course_paths import STEPS, TITLES
 from support.folders import ROOT
 from support.grading import kraftlab
 from support.lab_script import Lab
+from support.solutions import make_step, steps_of
 
 pytestmark = pytest.mark.long
-PATH = [step for part in tomllib.loads((ROOT / "labs/chapters.toml").read_text())["path"] for step in part["steps"]]
+PATH = STEPS["first"]
+CLICKS_MAX = 40
+REPAIRS = {
+    "oslo": 'kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --topic orders --add-config max.message.bytes=100000',
+    "cairo": "./lab drill settings analytics group.id=analytics; ./lab drill restart analytics",
+}
 
 
 @pytest.fixture
-def page(tmp_path, new_page):
-    lab, trouble = Lab(tmp_path), []
+def lab(tmp_path):
+    return Lab(tmp_path)
+
+
+@pytest.fixture
+def page(lab, new_page):
+    trouble = []
     made = new_page(locale="en-US")
     made.on("pageerror", lambda error: trouble.append(str(error)))
     [address] = re.findall(r"http://\S+", lab("up", "--port", str(nodes.free_block(6))).stdout)
@@ -62,8 +76,73 @@ def test_the_blue_buttons_lead_through_the_whole_path_in_python(page, tmp_path):
         picture(page, f"path-{at}")
         expect(blue).to_have_text([re.compile("^Next: " if at < len(PATH) else "^See what you can do now")])
         blue.click()
-    expect(page.get_by_role("heading", level=1)).to_have_text("You have finished the path")
-    assert f"The path: {len(PATH)} of {len(PATH)} done" in kraftlab(tmp_path / "the state", "list").stdout
+    expect(page.get_by_role("heading", level=1)).to_have_text("You have finished “First steps”")
+    assert f": {len(PATH)} of {len(PATH)} done." in kraftlab(tmp_path / "the state", "list").stdout
+
+
+def pass_with_solution(page, lab, number, scratch):
+    """Starts the lab, saves its solution as another editor would, and then clicks only blue buttons and choices."""
+    click_blue_button(page, "Start the lab")
+    expect(page.locator(".CodeMirror")).to_be_visible()
+    [folder], [work] = ROOT.glob(f"labs/{number}_*"), lab.state.glob(f"work/{number}-*")
+    steps = steps_of(folder)
+    solution = make_step(folder, steps[-1]["step"], scratch / number) if steps else folder / "author/reference_python"
+    shutil.copytree(solution, work, dirs_exist_ok=True)
+    page.reload()
+    onward = page.locator(f"{BLUE_BUTTON}[href]")
+    blue = page.locator(f"{BLUE_BUTTON}:enabled:not([aria-disabled=true])")
+    choice = page.locator(".question:not(.revealed) .choice:visible")
+    for _ in range(CLICKS_MAX):
+        expect(blue.or_(choice).first).to_be_visible(**GRADED)
+        if onward.is_visible():
+            return
+        with page.expect_request_finished():
+            (choice if choice.count() else blue).first.click(**GRADED)
+    raise AssertionError(f"lab {number} is not passed after {CLICKS_MAX} clicks")
+
+
+def search_the_sample(page, lab):
+    """Types the page's commands, but uses the tests' own pytest in place of a new virtual environment."""
+    setup, search = page.locator("main pre").all_inner_texts()
+    assert setup.startswith("./lab example\ncd work/example\n") and lab("example").returncode == 0
+    for command, status in ((setup.splitlines()[-1], 0), (search, 1)):
+        expect(page.get_by_role("status")).to_contain_text("This step is done when")
+        words = [sys.executable, "-m", *command.split()]
+        done = subprocess.run(words, cwd=lab.state / "work/example", capture_output=True, **lab.options)
+        assert done.returncode == status, done
+    report = " ".join(done.stdout.split())
+    assert "BROKEN A second copy" in report and "RISK There was no fault" in report, "the page names these"
+    expect(page.get_by_role("status")).to_contain_text("This step is done:")
+
+
+def solve_suggested_drill(page, lab):
+    page.locator(BLUE_BUTTON).click()
+    start_drill(page)
+    script = f'eval "$(./lab env)"; {REPAIRS[page.url.rpartition("/")[2]]}'
+    subprocess.run(["bash", "-ec", script], cwd=ROOT, check=True, **lab.options)
+    check_until_passed(page)
+
+
+@pytest.mark.timeout(3600)
+@pytest.mark.parametrize("path", ["service", "cluster"])
+def test_the_blue_buttons_lead_through_a_later_path(path, page, lab, tmp_path):
+    page.get_by_role("link", name="Course", exact=True).click()
+    page.get_by_role("link", name=TITLES[path]).click()
+    click_blue_button(page, "Take this path →")
+    steps = STEPS[path]
+    for at, step in enumerate(steps, 1):
+        expect(page.get_by_role("banner")).to_contain_text(f"{at} of {len(steps)}", **SLOW)
+        if step.endswith("-experiment"):
+            walk_to_end(page)
+        elif step.endswith("-drill"):
+            solve_suggested_drill(page, lab)
+        elif step == "fault-search":
+            search_the_sample(page, lab)
+        else:
+            pass_with_solution(page, lab, step, tmp_path)
+        picture(page, f"{path}-{at}")
+        click_blue_button(page, re.compile("^Next: " if at < len(steps) else "^See what you can do now"))
+    expect(page.get_by_role("heading", level=1)).to_have_text(f"You have finished “{TITLES[path]}”", **SLOW)
 
 
 def test_a_first_step_is_run_and_turns_green(page):

@@ -264,6 +264,6 @@ def test_a_learner_who_has_begun_the_path_finds_its_next_step(console):
         {"kind": "lab", "id": lab, "title": f"Lab {lab}", "part": "", "address": f"/lab/{lab}", "done": lab == "01"}
         for lab in ("01", "02")
     ]
-    console.answers["/api/path"]["ahead"] = console.answers["/api/path"]["steps"][1:]
+    console.answers["/api/path"]["ahead"] = [console.answers["/api/path"]["steps"][1] | {"on_path": True}]
     console.open("/")
     expect(console.page.get_by_role("link", name="Continue: Lab 02")).to_have_attribute("href", "/lab/02")

@@ -1,4 +1,4 @@
-"""The way through the course in a terminal: chapters, the next lab, commands without a number, the keys of watch."""
+"""The way through the course in a terminal: paths, chapters, the next lab, commands without a number, the keys of watch."""
 
 import contextlib
 import json
@@ -11,23 +11,21 @@ import signal
 import subprocess
 import termios
 import time
-import tomllib
 
 import pytest
 
+from support.course_paths import COURSE, STEPS, store_progress
 from support.folders import BUILD, ROOT
 from support.grading import LABS, kraftlab
 from support.learner import environment_of
 
-COURSE = tomllib.loads((ROOT / "labs/chapters.toml").read_text())
 CHAPTERS = COURSE["chapters"]
 IDS = {lab["id"] for _, lab in LABS}
 ORDER = [lab["id"] for chapter in CHAPTERS for lab in chapter["labs"] if lab["id"] in IDS]
 
 
 def mark_passed(state, *labs):
-    lines = [f"passed\t{lab}\t2026-01-01T00:00:00Z\trun\n" for lab in labs]
-    (state / "progress.tsv").write_text("# kraftlab progress 1\n" + "".join(lines))
+    store_progress(state, labs)
 
 
 def hinted_lab(state, folder=ROOT):
@@ -42,18 +40,17 @@ def test_each_lab_has_one_chapter_and_a_time(tmp_path):
     assert sorted(ORDER) == sorted(IDS)
     listed = kraftlab(tmp_path, "list").stdout.splitlines()
     assert [line[:2] for line in listed if line[:2].isdigit()] == ORDER
-    assert listed[0] == "First steps"
-    assert listed[1].endswith("(15 min)")
+    assert listed[listed.index("Basics") + 1].endswith("(15 min)")
     assert all(lab["minutes"] > 0 for lab in json.loads(kraftlab(tmp_path, "list", "--json").stdout)["labs"])
 
 
 def path_in_list(state):
     """{the title of each step: its mark}"""
-    rows = kraftlab(state, "list").stdout.split("\nThe path: ")[1].split("\n\n")[0].splitlines()[1:]
+    rows = kraftlab(state, "list").stdout.split("\nNext: ")[0].splitlines()[1:]
     return {row[17:].rsplit(" (", 1)[0]: row[0] for row in rows}
 
 
-def test_the_list_shows_the_path_with_its_progress(tmp_path):
+def test_the_list_begins_with_the_path_and_its_next_step(tmp_path):
     mark_passed(tmp_path, "start-experiment", "partitions-experiment", "01", "02", "delivery-experiment")
     marks = path_in_list(tmp_path)
     assert list(marks.items())[:7] == [
@@ -65,9 +62,11 @@ def test_the_list_shows_the_path_with_its_progress(tmp_path):
         ("Can an order be lost or doubled?", "✓"),
         ("How does a group share the work?", " "),
     ]
-    assert kraftlab(tmp_path, "list").stdout.endswith("Next: ./lab start 04\n")
+    lines = kraftlab(tmp_path, "list").stdout.splitlines()
+    assert lines[0] == 'Your path is "First steps": 5 of 11 done.'
+    assert lines[12] == lines[-1] == "Next: ./lab start 04: Keys, partitions, order"
     listed = json.loads(kraftlab(tmp_path, "list", "--json").stdout)
-    assert [step["id"] for step in listed["path"]] == [step for part in COURSE["path"] for step in part["steps"]]
+    assert [step["id"] for step in listed["path"]] == STEPS["first"]
     assert [step["done"] for step in listed["path"]] == [mark == "✓" for mark in marks.values()]
     assert listed["next"] == "04"
 
@@ -79,23 +78,108 @@ def test_the_page_has_the_same_experiments_as_the_course():
     assert re.findall(pattern, catalog) == listed[1:]  # the first message has no card
 
 
-def test_after_the_path_the_next_lab_follows_the_chapters_and_not_the_numbers(tmp_path):
-    mark_passed(tmp_path, *ORDER[: ORDER.index("12") + 1], "13")
-    assert kraftlab(tmp_path, "list").stdout.endswith("Next: ./lab start 16\n")
-    assert json.loads(kraftlab(tmp_path, "list", "--json").stdout)["next"] == "16"
+def position_of(state):
+    listed = json.loads(kraftlab(state, "list", "--json").stdout)
+    return listed["path_id"], listed["next"]
+
+
+def test_each_step_of_the_paths_exists_is_short_and_is_on_one_path(tmp_path):
+    paths = json.loads(kraftlab(tmp_path, "list", "--json").stdout)["paths"]
+    assert {path["id"]: [step["id"] for step in path["steps"]] for path in paths} == STEPS
+    steps = [step for path in paths for step in path["steps"]]
+    assert len({step["id"] for step in steps}) == len(steps)
+    assert all(0 < step["minutes"] <= 60 for step in steps)
+
+
+def test_a_path_is_chosen_in_a_terminal(tmp_path):
+    mark_passed(tmp_path, "01", "06")
+    chosen = kraftlab(tmp_path, "path", "cluster").stdout
+    assert chosen.startswith('Your path is "Run a cluster": 1 of 10 done.')
+    assert "Next: ./lab start 03" in chosen and re.search(r"\./lab path first +First steps: 1 of 11 done", chosen)
+    refused = kraftlab(tmp_path, "path", "clutser")
+    assert refused.returncode == 1 and "use one of these: first, service, cluster" in refused.stderr
+    assert kraftlab(tmp_path, "path").stdout == chosen
+    assert kraftlab(tmp_path, "list").stdout.startswith(chosen)
+
+
+FIRST_LABS = [step for step in STEPS["first"] if step.isdigit()]
+
+
+@pytest.mark.parametrize(
+    ("events", "path", "lab"),
+    [
+        ([], "first", "01"),
+        (["quorum-experiment"], "first", "01"),
+        (["07"], "service", "08"),
+        (["01", "02", "03"], "first", "04"),
+        (["01", "05"], "first", "02"),
+        (FIRST_LABS, "first", "07"),
+        ([*FIRST_LABS, "11"], "service", "21"),
+        ([*FIRST_LABS, "11", "service"], "service", "07"),
+        ([*FIRST_LABS, "14", "07"], "cluster", "17"),
+        (["07", "cluster"], "cluster", "03"),
+        (["service", "03"], "service", "07"),
+        (["service", *STEPS["service"]], "service", "03"),
+        (["service", *STEPS["service"], "03"], "cluster", "06"),
+        (["01", "service", *STEPS["service"], "01"], "service", "03"),  # passing a lab again moves nobody
+    ],
+)
+def test_the_learners_path_follows_their_choice_and_their_passes(tmp_path, events, path, lab):
+    store_progress(tmp_path, events)
+    assert position_of(tmp_path) == (path, lab)
+
+
+@pytest.mark.parametrize(
+    ("drills", "done"),
+    [(["porto"], [False, False]), (["porto", "oslo", "oslo"], [True, False]), (["lima", "oslo"], [True, True])],
+)
+def test_two_different_drills_besides_the_first_end_the_path_of_the_cluster(tmp_path, drills, done):
+    store_progress(tmp_path, ["cluster", *(f"drill-{name}" for name in drills)])
+    assert [step["done"] for step in json.loads(kraftlab(tmp_path, "list", "--json").stdout)["path"][-2:]] == done
+
+
+def test_a_step_that_is_no_lab_comes_before_the_lab_of_another_path(tmp_path):
+    store_progress(tmp_path, STEPS["service"][:-1])
+    said = " ".join(kraftlab(tmp_path, "path").stdout.split())
+    assert "Next: ./lab example: Find two bugs that a test misses Then: ./lab start 03: " in said
+    assert '(on the path "Run a cluster")' in said
+
+
+def test_after_the_paths_the_labs_follow_the_chapters_and_the_long_ones_come_last(tmp_path):
+    on_paths = [step for steps in STEPS.values() for step in steps]
+    mark_passed(tmp_path, *on_paths, "27")
+    assert position_of(tmp_path)[1] == "19"
+    mark_passed(tmp_path, *on_paths, "20")
+    assert position_of(tmp_path)[1] == "05"
     mark_passed(tmp_path, *ORDER)
     assert kraftlab(tmp_path, "list").stdout.endswith("All passed.\n")
 
 
-def test_a_class_may_have_fewer_labs_and_labs_of_its_own(tmp_path, monkeypatch):
-    for lab in ("08", "77"):
+def use_copy_for_class(tmp_path, monkeypatch, *labs):
+    for lab in labs:
         folder = tmp_path / f"root/labs/{lab}_lab"
         folder.mkdir(parents=True)
         (folder / "lab.toml").write_text(f'id = "{lab}"\nname = "n"\ntitle = "t"\ngoal = "g"\n')
     shutil.copy(ROOT / "labs/chapters.toml", tmp_path / "root/labs")
     monkeypatch.setenv("KRAFTLAB_ROOT", str(tmp_path / "root"))
+
+
+def test_a_class_may_have_no_lab_of_any_path(tmp_path, monkeypatch):
+    use_copy_for_class(tmp_path, monkeypatch, "05", "77", "78")
+    mark_passed(tmp_path, "77")
     listed = [line.split("  ")[0] for line in kraftlab(tmp_path, "list").stdout.splitlines()]
-    assert listed == ["Producers", "08", "More labs", "77", "", "Next: ./lab start 08"]
+    assert listed == ["The log", "05", "More labs", "77", "78", "", "Next: ./lab start 78: t"]
+    assert "has no paths" in kraftlab(tmp_path, "path", "first").stderr
+
+
+def test_a_class_may_have_fewer_labs_and_labs_of_its_own(tmp_path, monkeypatch):
+    use_copy_for_class(tmp_path, monkeypatch, "08", "77")
+    store_progress(tmp_path, ["cluster"])  # a path that this copy lacks
+    listed = json.loads(kraftlab(tmp_path, "list", "--json").stdout)
+    assert [(path["id"], [step["id"] for step in path["steps"]]) for path in listed["paths"]] == [("service", ["08"])]
+    assert position_of(tmp_path) == ("service", "08")
+    mark_passed(tmp_path, "08")
+    assert kraftlab(tmp_path, "list").stdout.endswith("Next: ./lab start 77: t\n")
     (tmp_path / "root/labs/chapters.toml").write_text("[[chapters]\n")
     assert "chapters.toml, line 1" in kraftlab(tmp_path, "list").stderr
 

@@ -7,6 +7,7 @@ from confluent_kafka import Consumer, TopicPartition
 
 from released.make_files import COMMITTED_OFFSET, DRILL, EXPERIMENT, PAYMENTS, RECORDS, broker_in, shown_checks
 from support import nodes
+from support.course_paths import STEPS
 from support.heartbeats import coordinator_of
 from support.traffic import QUIET
 
@@ -42,6 +43,14 @@ def test_a_lab_that_was_passed_stays_passed(release):
     assert labs[0]["hints_read"] == 1
 
 
+def test_earlier_passes_appear_on_their_paths(release):
+    passed = {verdict["lab"] for verdict in release.verdicts.values() if verdict["outcome"] == "PASS"}
+    paths = json.loads(release.checkout.lab("list", "--json").stdout)["paths"]
+    done = {path["id"]: [one["id"] for one in path["steps"] if one["kind"] == "lab" and one["done"]] for path in paths}
+    assert done == {path: [step for step in steps if step in passed] for path, steps in STEPS.items()}
+    assert all(done.values())
+
+
 def test_the_checks_of_steps_are_shown_as_they_were(unpack):
     folder = unpack("51e2eab6").folder  # the first that stores them
     then = json.loads((folder / "checks.json").read_text())
@@ -65,6 +74,6 @@ def test_a_passed_drill_and_a_finished_experiment_stay_done(unpack):
     drills = json.loads(checkout.lab("drill", "list", "--json").stdout)["drills"]
     assert [drill["name"] for drill in drills if drill["passed"]] == [DRILL]
     with checkout.console("127.0.0.1:1") as console:
-        steps = console.json("GET", "/api/path")["steps"]
-    done = {step["id"] for step in steps if step["kind"] != "lab" and step["done"]}
+        paths = console.json("GET", "/api/path")["paths"]
+    done = {step["id"] for path in paths for step in path["steps"] if step["kind"] != "lab" and step["done"]}
     assert done == {f"drill-{DRILL}", EXPERIMENT}
