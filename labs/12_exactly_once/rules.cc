@@ -30,7 +30,7 @@ constexpr Term init_transactions{.usual = "init_transactions()",
                                  .java = "initTransactions()",
                                  .spring = "producerFactory.createProducer().close()"};
 constexpr Term own_id{.usual = "transactional.id=$WORKER",
-                      .cpp = R"(set(*producer, "transactional.id", environment("WORKER")))",
+                      .cpp = R"(set(*conf, "transactional.id", environment("WORKER")))",
                       .confluent_kafka = R"("transactional.id": worker)",
                       .kafka_python = R"(transactional_id=os.environ["WORKER"])",
                       .franz_go = "kgo.TransactionalID(worker)",
@@ -59,6 +59,28 @@ Message crash_after(const Model& model, const Stage& stage, Frame frame) {
   return crash != model.crashes.end() ? model.fault_line(crash->frame) : Message();
 }
 
+// The run goes on until a replacement has shown what a write outside of a transaction costs.
+Finding plain_output(const Model& model, const Record& record, const Message& expected) {
+  const Message saw = msg("frame {}: {} was written to {} without a transactional id", record.frame,
+                          shown(record.value.value_or("")), record.topic);
+  const Message advice =
+      msg("idempotence covers the retries of one producer. It does not connect the output with the "
+          "consumer's offset: set {} and use transactions",
+          transactional_id);
+  const Stage& stage = stages[0];
+  Finding repeat = check_topic(model, expected_output(model, stage), expected, nullptr,
+                               {Difference::Kind::Repeated});
+  if (repeat.outcome == Outcome::Fail) {
+    repeat.headline = msg("without transactions, an order got two invoices");
+    repeat.advice = advice;
+    return repeat;
+  }
+  const bool is_replaced = std::ranges::any_of(model.output(stage.sink), [](const Record& output) {
+    return output.program != suspended_program;
+  });
+  return fail_with({expected, saw, advice}, is_replaced || model.end);
+}
+
 Finding outputs_are_transactional(const Model& model) {
   const Message expected = msg("every record of invoices and mails belongs to a transaction");
   std::vector<Record> seen;
@@ -66,14 +88,7 @@ Finding outputs_are_transactional(const Model& model) {
     for (const Record& record : model.sent(stage.sink)) {
       seen.push_back(record);
       if (record.transactional_id.empty()) {
-        return fail_with(
-            {expected,
-             msg("frame {}: {} was written to {} without a transactional id", record.frame,
-                 shown(record.value.value_or("")), stage.sink),
-             msg("idempotence covers the retries of one producer. It does not connect the output "
-                 "with the consumer's offset: set {} and use transactions",
-                 transactional_id)},
-            true);
+        return plain_output(model, record, expected);
       }
     }
   }
