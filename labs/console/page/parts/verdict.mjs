@@ -15,6 +15,10 @@ const linked = (parts, player) => parts.map((part) => (typeof part === 'number'
 function headline({ verdict }, finding) {
   if (verdict.ended_early) return t('Failed: {}', verdict.headline);
   if (finding?.outcome === 'FAIL') return t('Failed: {}', finding.headline);
+  if (finding && verdict.outcome === 'FAIL') {
+    return finding.outcome === 'PASS' ? t('Failed, but this rule passed: {}', finding.sentence)
+      : t('Failed, and this rule was not decided: {}', finding.sentence);
+  }
   if (finding) return finding.outcome === 'PASS' ? t('Passed: {}', finding.sentence) : t('Not decided: {}', finding.sentence);
   if (verdict.outcome === 'PASS') return t('Passed');
   if (verdict.outcome === 'FAIL') return t('Failed');
@@ -25,7 +29,7 @@ function ruleButton(finding, player) {
   const isChosen = finding.rule === player.rule;
   return h('button', { class: finding.outcome === 'FAIL' ? 'rule by-bad' : 'rule',
                        'aria-pressed': `${isChosen}`, title: finding.sentence,
-                       onclick: () => player.choose(isChosen ? null : finding.rule) },
+                       onclick: () => player.choose(isChosen && finding.outcome !== 'FAIL' ? null : finding.rule) },
            `${signOf(finding.outcome)} ${finding.rule}`);
 }
 
@@ -90,7 +94,7 @@ export function verdict(player,
   if (!run.verdict) return undefined;
   const { ended_early: endedEarly, proved } = run.verdict;
   const finding = endedEarly ? undefined : run.findings.find((each) => each.rule === player.rule);
-  const outcome = finding?.outcome ?? run.verdict.outcome;
+  const outcome = run.verdict.outcome === 'FAIL' ? 'FAIL' : finding?.outcome ?? run.verdict.outcome;
   const isTask = stepDone > 0 && finding && !hasFailed(run.verdict.ending) && !run.verdict.is_own_error &&
     finding === run.findings.find((each) => each.outcome === 'FAIL');
   return h('section', { class: `verdict ${outcome === 'FAIL' && !isTask ? 'failed' : ''}`,
