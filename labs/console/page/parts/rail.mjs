@@ -7,6 +7,7 @@ import { hue } from './who.mjs';
 const end_width = 34;  // at the right, for the log end
 const fates = { open: 'transaction open', aborted: 'transaction aborted' };
 const cell_min = 3.5;  // px; records narrower than that have no lines between them
+const letter_width = 7;  // px, at most
 const narrow = 1.5;    // px
 
 // Segments that are too narrow to see become one block, by the same client where that can be seen.
@@ -126,19 +127,35 @@ class Rail {
 
   // Committed offsets, and below the rail who got the group there.
   flags() {
-    return [...this.partition.commits.values()].map(({ offset, who: by, track, group }) => {
-      const actor = this.run.cast.of(by);
-      const x = this.x(offset);
-      const isRight = x > this.inner - 40;
-      return h('g', { class: hue(actor) },
+    const commits = [...this.partition.commits.values()];
+    const hueOf = (who) => hue(this.run.cast.of(who));
+    return [
+      commits.map(({ offset, who: by, track, group }) => h('g', { class: hueOf(by) },
         h('title', null, `${group} committed offset ${offset}`),
-        track.map(({ from, to, who: each }) => h('rect', {
-          class: `block ${hue(this.run.cast.of(each))}`, x: this.x(from), y: this.base + 2,
+        track.map(({ from, to, who }) => h('rect', {
+          class: `block ${hueOf(who)}`, x: this.x(from), y: this.base + 2,
           width: Math.max(this.x(to) - this.x(from) - 1, 1), height: 3 })),
-        h('path', { class: 'stroke', d: `M${x} ${this.base + 5}V2` }),
-        h('text', { class: 'strong', x: isRight ? x - 4 : x + 4, y: 11,
-                    'text-anchor': isRight ? 'end' : 'start' }, `${actor?.short ?? ''} ${offset}`));
-    });
+        h('path', { class: 'stroke', d: `M${this.x(offset)} ${this.base + 5}V2` }))),
+      this.flagLabels(commits).map(({ x, isRight, parts }) =>
+        h('text', { class: 'strong', x, y: 11, 'text-anchor': isRight ? 'end' : 'start' },
+          parts.map(({ who, text }, place) => [place > 0 && ', ', h('tspan', { class: `flag ${hueOf(who)}` }, text)])))];
+  }
+
+  // The labels of flags that are close to each other become one line.
+  flagLabels(commits) {
+    const labelOfFlags = (parts) => {
+      const width = parts.reduce((sum, { text }) => sum + (text.length + 2) * letter_width, 0);
+      const isRight = parts[0].x + width > this.inner;
+      const x = isRight ? parts.at(-1).x - 4 : parts[0].x + 4;
+      return { parts, isRight, x, left: isRight ? x - width : x, right: isRight ? x : x + width };
+    };
+    const labels = [];
+    for (const { offset, who } of commits.toSorted((a, b) => a.offset - b.offset)) {
+      let label = labelOfFlags([{ who, x: this.x(offset), text: `${this.run.cast.of(who)?.short ?? ''} ${offset}` }]);
+      while (labels.at(-1)?.right > label.left) label = labelOfFlags([...labels.pop().parts, ...label.parts]);
+      labels.push(label);
+    }
+    return labels;
   }
 
   // Records that were written twice: an arc from the first place to the second.
