@@ -59,6 +59,13 @@ export const upload = (path, file) =>
 // Names of topics and groups may hold anything that a path may not.
 export const path = (...parts) => `/${parts.map(encodeURIComponent).join('/')}`;
 
+// The address of a group's page, or with `outer` that of an endpoint. A browser drops the parts "." and
+// ".." from a path, so the query names such a group.
+export function groupPath(id, outer = [], inner = []) {
+  return /^\.{0,2}$|\0/.test(id) ? `${path(...outer, 'groups', '-', ...inner)}?${new URLSearchParams({ id })}`
+    : path(...outer, 'groups', id, ...inner);
+}
+
 // The server prints the run that the address names while the page is loaded: index.html starts this
 // module first.
 let early = {};

@@ -1,8 +1,8 @@
 // The diagnoses of the live recording (notes/manual/diagnoses.md). Every page shows their number, and
 // the page of a group or topic shows its own. During a drill, a link to the drill takes the number's place.
-import { get, path } from './api.mjs';
+import { get, groupPath, path } from './api.mjs';
 import { plural, t, withCode } from './labels.mjs';
-import { clock } from './model/text.mjs';
+import { moment } from './model/text.mjs';
 import { copyable } from './parts/copyable.mjs';
 import { h } from './view.mjs';
 
@@ -100,8 +100,8 @@ export class Diagnoses {
       h(
         'p',
         { class: 'sources' },
-        requests.map(({ api, time_us: time }) => link(`/#r${time}`, `${api} at ${clock(time / 1000)}`)),
-        group && link(path('groups', group), t('Its group')),
+        requests.map(({ api, time_us: time }) => link(`/#r${time}`, `${api} at ${moment(time / 1000)}`)),
+        group && link(groupPath(group), t('Its group')),
         topic && hasTopicPage && link(path('t', topic), t('Its topic')),
         this.app.console.labs === false
           ? h('span', null, t('Read on: {}', note))

@@ -12,6 +12,7 @@
  * @property {(code: string) => void} setLanguage
  * @property {Promise<unknown>} translated Resolves when the labels are in the reader's language.
  * @property {(text: string) => unknown} waiting
+ * @property {string} [doubt] Replaces the claim that a list is empty, while the list may be out of date.
  * @property {<T>(work: () => Promise<T>, repeated?: object) => Promise<T | undefined>} try
  */
 export {};

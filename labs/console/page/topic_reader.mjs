@@ -1,31 +1,31 @@
 // TopicReader: asks the server for a topic and one page of its messages, and again when a record came
 // while the newest page is shown.
 import { get, getBlob, listen, path } from './api.mjs';
-import { decode, inOrder, isEmpty, page_records, pageTo } from './model/pages.mjs';
+import { after, before, decode, inOrder, page_records } from './model/pages.mjs';
 
 const tail_ms = 150;   // between two looks at a busy topic
 const poll_ms = 2000;  // without a recording nobody says that a record came
 
-// "$.a.b = 7" is a path, everything else is text.
-function filterOf(find) {
-  const [, place, value] = /^(\$[^=]*?)\s*(?:=\s*(.*))?$/.exec(find) ?? [];
-  if (!place) return find ? { contains: find } : {};
-  return value === undefined ? { path: place } : { path: place, equals: value };
+// "$.a.b = 7" is a path, and everything else is text, also "$9.99".
+function filterOf(find, view) {
+  const [, place, value] = /^(\$[.[][^=]*?)\s*(?:={1,3}\s*(.*))?$/.exec(find) ?? [];
+  if (!place) return find ? { contains: find, view } : {};
+  if (value === undefined) return { path: place };
+  return { path: place, equals: /^'.*'$/.test(value) ? JSON.stringify(value.slice(1, -1)) : value };
 }
 
 export class TopicReader {
   constructor(app, place, hash) {
-    Object.assign(this, { app, place, topic: null, records: null, ranges: null, scanned: 0,
-                          more: false, wholes: new Map() });
-    this.asked = decode(hash) ??
-      (place.chosen === undefined ? null : pageTo(place.partition, place.chosen));
-    this.at_ms = /^at=(\d+)$/.exec(hash)?.[1];
-    this.follows = !this.asked && !this.at_ms && !place.find;
+    Object.assign(this, { app, place, topic: null, records: null, ranges: null, scanned: 0, undecoded: 0,
+                          unavailable: [], isSearching: false, wholes: new Map() });
+    this.asked = decode(hash) ?? (place.chosen === undefined ? null : { to: `${place.chosen + 1}` });
+    this.follows = !this.asked && !place.find;
     this.stopListening = this.follows ? this.listen() : () => {};
   }
 
   stop() {
     this.isStopped = true;
+    this.isSearching = false;
     clearTimeout(this.timer);
     this.stopListening();
   }
@@ -52,42 +52,53 @@ export class TopicReader {
   async start() {
     await this.load();
     if (this.follows) this.lookAgain(poll_ms);
+    else if (this.isSearching) this.app.try(() => this.searchOn(), this);
   }
 
   load() {
     return this.app.try(async () => {
-      const topic = path('api', 'topics', this.place.name);
-      const page = this.asked ? this.page(this.asked) : this.latest();
-      const [details] = await Promise.all([get(topic), page]);
+      const [details, answer] = await Promise.all([get(path('api', 'topics', this.place.name)), this.ask(this.asked)]);
       this.topic = { groups: [], ...details };
-      this.app.redraw();
+      Object.assign(this, { records: [], ranges: [], scanned: 0, undecoded: 0, unavailable: [] });
+      this.add(answer);
     }, this);
   }
 
-  ask(query) {
-    const isolation = this.place.query.get('isolation');
-    const all = { limit: page_records, ...filterOf(this.place.find),
-                  ...(isolation && { isolation }), ...query };
-    return get(`${path('api', 'topics', this.place.name, 'records')}?${new URLSearchParams(all)}`);
+  // One request searches only a part of a long partition.
+  async searchOn() {
+    const isForward = this.asked && !this.asked.to;
+    try {
+      while (this.isSearching) {
+        const page = isForward ? after(this.ranges) : { ...this.asked, ...before(this.ranges) };
+        this.add(await this.ask(page, page_records - this.records.length));
+      }
+    } finally {
+      this.isSearching = false;
+    }
   }
 
-  // The newest messages, or the first ones from a moment on.
-  async latest() {
-    const { place: { partition }, at_ms } = this;
-    this.take([await this.ask({ ...(partition !== undefined && { partition }),
-                                ...(at_ms && { at_ms }) })], null);
+  ask(page, limit = page_records) {
+    const { name, partition, find, format, isCommittedOnly } = this.place;
+    const { at, from, to } = page ?? {};
+    const query = new URLSearchParams({ limit, ...filterOf(find, format), ...(partition !== undefined && { partition }),
+                                        ...(isCommittedOnly && { isolation: 'read_committed' }), ...(at && { at_ms: at }) });
+    // The offsets are not escaped, because they can be a thousand. The last 0 leaves out the other partitions.
+    return get(`${path('api', 'topics', name, 'records')}?${query}${from ? `&from=${from}` : ''}${to ? `&to=${to},0` : ''}`);
   }
 
-  async page(ranges) {
-    const wanted = ranges.filter((range) => !isEmpty([range]));
-    this.take(await Promise.all(wanted.map((range) => this.ask(range))), ranges);
-  }
-
-  take(answers, asked) {
-    this.records = inOrder(answers.flatMap((answer) => answer.records));
-    this.ranges = this.place.find || !asked ? answers.flatMap((answer) => answer.ranges) : asked;
-    this.scanned = answers.reduce((sum, answer) => sum + (answer.scanned ?? 0), 0);
-    this.more = answers.some((answer) => answer.more);
+  add({ records, ranges, scanned = 0, undecoded = 0, unavailable = [], more }) {
+    const covered = new Map(this.ranges.map((range) => [range.partition, range]));
+    for (const { partition, from, to } of ranges) {
+      const known = covered.get(partition) ?? { from, to };
+      covered.set(partition, { partition, from: Math.min(from, known.from), to: Math.max(to, known.to) });
+    }
+    this.ranges = [...covered.values()];
+    this.records = inOrder([...this.records, ...records]);
+    this.scanned += scanned;
+    this.undecoded += undecoded;
+    this.unavailable = [...new Set([...this.unavailable, ...unavailable])];
+    this.isSearching = Boolean(this.place.find) && more && this.records.length < page_records && !this.isStopped;
+    this.app.redraw();
   }
 
   // All of a key or value that was cut.

@@ -1,7 +1,7 @@
 // What happened to nodes, leaders and logs, from the live recording: the lines of ./lab cluster watch.
 import { Follower } from '../follower.mjs';
 import { t, translated } from '../labels.mjs';
-import { clock } from '../model/text.mjs';
+import { moment } from '../model/text.mjs';
 import { h } from '../view.mjs';
 import { Traffic } from './flows.mjs';
 
@@ -45,7 +45,7 @@ const rowView = ({ time_us: time, text, more, is_bad: isBad, isTranslated }) =>
   h(
     'li',
     { key: `${time} ${text}` },
-    h('a', { href: `/#t${time}`, title: t('Show this moment on the Wire page') }, clock(time / 1000)),
+    h('a', { href: `/#t${time}`, title: t('Show this moment on the Wire page') }, moment(time / 1000)),
     h(
       'span',
       { lang: isTranslated ? undefined : 'en' },

@@ -38,6 +38,12 @@ export function day(ms) {
   return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())}`;
 }
 
+// The time of day, with its date unless that is today.
+export const moment = (ms) => (day(ms) === day(Date.now()) ? clock(ms) : `${day(ms)} ${clock(ms)}`);
+
+// The value of a datetime-local field as a Kafka timestamp. Date cannot read a year with five digits.
+export const timeIn = (value) => (/^\d{5}/.test(value) ? Number.MAX_SAFE_INTEGER : Math.max(new Date(value).getTime(), 0));
+
 export const cut = (text, length) =>
   (text.length > length ? `${text.slice(0, length - 1)}…` : text);
 

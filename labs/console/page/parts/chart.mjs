@@ -1,6 +1,6 @@
 // Chart: the last minutes of a topic, a group or the cluster (labs/console/cluster/charts.h). Its numbers are
 // also there as text: the latest and the highest above the drawing, all of them in a table.
-import { get, path } from '../api.mjs';
+import { get, groupPath, path } from '../api.mjs';
 import { plural, t } from '../labels.mjs';
 import { amount, ceilingOf, gapsOf, stepsOf } from '../model/chart.mjs';
 import { clock, number } from '../model/text.mjs';
@@ -50,11 +50,11 @@ export const topicChart = (name) => () => ({
 
 /** @param {string} id */
 export const groupChart = (id) => () => ({
-  address: path('api', 'charts', 'groups', id),
+  address: groupPath(id, ['api', 'charts']),
   title: t('Lag'),
   lines: [['lag', t('offsets behind'), 'by-ink']],
   counts: t(
-    'The high watermark minus the committed offset, summed over the partitions with a commit. For a share group, the lag that the broker reports.',
+    'The high watermark minus the committed offset, summed over the partitions. It is unknown while a partition with records has no commit. For a share group, the lag that the broker reports.',
   ),
 });
 

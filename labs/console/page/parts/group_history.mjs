@@ -3,7 +3,7 @@
 import { Follower } from '../follower.mjs';
 import { plural, t } from '../labels.mjs';
 import { axisOf, Run } from '../model/run.mjs';
-import { clock, cut, span } from '../model/text.mjs';
+import { cut, moment, span } from '../model/text.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
 import { hue } from './who.mjs';
 
@@ -96,7 +96,7 @@ export class GroupHistory {
     return h('table', { class: 'plain-table' }, h('tbody', null, marks.map((mark) =>
       h('tr', { key: mark.time, lang: 'en' },
         h('td', null, h('a', { href: `/#t${mark.time}`, title: t('Show this moment') },
-                        clock(mark.time / 1000))),
+                        moment(mark.time / 1000))),
         h('td', null, mark.word ? h('b', null, mark.word) : mark.text),
         h('td', { class: 'soft' }, mark.word ? mark.more : '')))));
   }

@@ -1,8 +1,8 @@
 // GroupReset: moves all offsets of a group to the start, the end or a time. A preview comes first, and
 // the button then commits exactly the offsets that it shows.
-import { get, path, send } from '../api.mjs';
+import { get, groupPath, send } from '../api.mjs';
 import { plural, t } from '../labels.mjs';
-import { number } from '../model/text.mjs';
+import { number, timeIn } from '../model/text.mjs';
 import { h } from '../view.mjs';
 
 /**
@@ -53,21 +53,20 @@ export class GroupReset {
     this.app.redraw();
   }
 
-  /** @param {Event} event */
-  async preview(event) {
-    event.preventDefault();
+  async preview() {
     const { choice } = this;
     const query = new URLSearchParams({ to: choice.to, topic: choice.topic });
-    if (choice.to === 'time') query.set('at_ms', `${Math.max(new Date(choice.time).getTime(), 0)}`);
-    const plan = await this.app.try(() => get(`${path('api', 'groups', this.id, 'reset')}?${query}`));
+    if (choice.to === 'time') query.set('at_ms', `${timeIn(choice.time)}`);
+    const address = groupPath(this.id, ['api'], ['reset']);
+    const plan = await this.app.try(() => get(`${address}${address.includes('?') ? '&' : '?'}${query}`));
     if (choice === this.choice) this.show(plan);
   }
 
   /** @param {Plan} plan */
   async execute({ offsets }) {
-    const done = await this.app.try(() => send('POST', path('api', 'groups', this.id, 'offsets'), { offsets }));
+    const done = await this.app.try(() => send('POST', groupPath(this.id, ['api'], ['offsets']), { offsets }));
     await this.onReset();
-    this.show(undefined, done ? offsets.length : 0);
+    if (done) this.show(undefined, offsets.length);
   }
 
   /** @param {Group} group */

@@ -201,7 +201,9 @@ function labelView({ index, leader, isr, replicas, end }, { link, chosen }) {
     link
       ? h('a', { href: link(isChosen ? null : index), 'aria-current': isChosen && 'true', title }, name)
       : h('b', null, name),
-    leader < 0 ? h('small', { class: 'bad' }, t('✕ no leader')) : h('small', null, t('end offset {}', number(end))),
+    leader < 0
+      ? h('small', { class: 'bad' }, t('✕ no leader'))
+      : h('small', null, t('end offset {}', end === null ? t('unknown') : number(end))),
     leader >= 0 && replicas.length > 1 && h('small', null, t('leader {}', leader)),
     isr.length < replicas.length && h('small', { class: 'bad' }, t('! {} of {} in sync', isr.length, replicas.length)),
   );
@@ -224,7 +226,7 @@ function rowView(log, partition, columns, options) {
   const name = label
     ? [label.name, ...label.lines, label.problem].filter(Boolean).join(', ')
     : t('partition {}', index);
-  const marks = leader < 0 ? [] : [...marksOf(log, partition), ...(options.marks?.(index) ?? [])];
+  const marks = leader < 0 || partition.end === null ? [] : [...marksOf(log, partition), ...(options.marks?.(index) ?? [])];
   const shared = partition.layout ? columnsOf(partition.layout, options.width, options.cellWidth) : [];
   const widths = (shared.length >= columns.length ? shared : columns).map((column) =>
     isCell(column) ? `minmax(0, ${options.cellWidth * 1.5}px)` : `${column.folded > 0 ? fold_width : 0}px`,

@@ -50,13 +50,13 @@ function row(place, record, { hasKeys, hasSeveral, isOpen }) {
   const { chosen, format } = place;
   const { partition, offset, timestamp_ms: time } = record;
   const isChosen = chosen === offset && place.partition === partition;
-  const classes = `${isChosen ? 'chosen' : ''} ${record.aborted ? t('aborted') : ''}`;
+  const classes = `${isChosen ? 'chosen' : ''} ${record.aborted ? 'aborted' : ''}`;
   return h('tr', { key: idOf(record), class: classes },
     hasSeveral && h('td', { class: 'n' }, partition),
     h('td', { class: 'n' }, h('button', { class: 'link', 'aria-expanded': `${isOpen}`,
                                           title: t('Show all of this message'),
                                           onclick: () => place.toggle(idOf(record)) }, offset)),
-    h('td', { class: 'soft', title: day(time) }, clock(time)),
+    h('td', { class: 'soft time' }, `${day(time)} ${clock(time)}`),
     hasKeys && h('td', { class: 'key' }, keyCell(inView(record.key, format), format)),
     h('td', { class: 'wide' }, value(inView(record.value, format), format), tags(place, record)),
     place.app.console.live &&

@@ -16,7 +16,7 @@ const columns = [
 
 /**
  * @typedef {Record<'principal' | 'permission' | 'operation' | 'resource_type' | 'pattern_type' | 'resource_name' | 'host', string>} Acl
- * @typedef {{ redraw: () => void, waiting: (text: string) => unknown }} App
+ * @typedef {{ redraw: () => void, waiting: (text: string) => unknown, doubt?: string }} App
  */
 
 /** @type {(acl: Acl) => unknown[]} */
@@ -63,13 +63,14 @@ export default class AclsPlace {
         : h(
             'p',
             { class: 'soft' },
-            authorizer
-              ? ['No ACLs yet. ', h('code', null, 'kafka-acls.sh --add'), ' adds one.']
-              : [
-                  'This cluster has no authorizer, so every client may do everything. ',
-                  h('code', null, 'authorizer.class.name'),
-                  ' turns one on.',
-                ],
+            this.app.doubt ??
+              (authorizer
+                ? ['No ACLs yet. ', h('code', null, 'kafka-acls.sh --add'), ' adds one.']
+                : [
+                    'This cluster has no authorizer, so every client may do everything. ',
+                    h('code', null, 'authorizer.class.name'),
+                    ' turns one on.',
+                  ]),
           ),
     );
   }

@@ -1,5 +1,5 @@
 // All current diagnoses, and the summary of each client and group: /diagnoses.
-import { path } from '../api.mjs';
+import { groupPath } from '../api.mjs';
 import { t, withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
 
@@ -16,7 +16,7 @@ const summaries = (heading, all) =>
           'p',
           null,
           withCode(text),
-          heading === 'Groups' && [' ', h('a', { href: path('groups', group) }, 'Its page')],
+          heading === 'Groups' && [' ', h('a', { href: groupPath(group) }, 'Its page')],
         ),
       ),
     ),

@@ -1,6 +1,6 @@
 // Consumer groups: /groups, and one of them: /groups/ID with its members, what each of them reads, and
 // how far the group is behind.
-import { get, path, send } from '../api.mjs';
+import { get, groupPath, path, send } from '../api.mjs';
 import { plural, t, withCode } from '../labels.mjs';
 import { number, span } from '../model/text.mjs';
 import { Chart, groupChart } from '../parts/chart.mjs';
@@ -35,15 +35,16 @@ const protocols = () => ({
   streams: t('The coordinator assigns the tasks of a Kafka Streams application. These are the partitions that they read.'),
 });
 
-const known = (value, write = number) => (value === null || value === undefined ? '–' : write(value));
+const known = (value) => (value === null || value === undefined ? t('unknown') : number(value));
 
 export default class GroupsPlace {
-  constructor(app, [id]) {
-    Object.assign(this, { app, id, layout: 'of-list', answer: null });
+  constructor(app, [part]) {
+    const id = new URLSearchParams(location.search).get('id') ?? part;
+    Object.assign(this, { app, id, layout: 'of-list', answer: null, lastSet: undefined });
     this.list = new LongList(app.redraw);
     this.actors = new Map();  // of members, also of those that left: a letter stays who it was
     this.refresh = new Refresh(app, async () => {
-      this.answer = await get(id === undefined ? '/api/groups' : path('api', 'groups', id));
+      this.answer = await get(id === undefined ? '/api/groups' : groupPath(id, ['api']));
       app.redraw();
     });
     this.chart = id === undefined ? undefined : new Chart(app, groupChart(id));
@@ -74,21 +75,24 @@ export default class GroupsPlace {
   }
 
   all() {
-    const { groups } = this.answer;
+    const { groups, complete = true } = this.answer;
     return h('main', { class: 'list-place' },
-      h('h1', null, t('Groups'), h('small', null, `${groups.length}`),
+      h('h1', null, t('Groups'), complete && h('small', null, `${groups.length}`),
         !this.app.console.drill &&
           h('a', { class: 'plain aside', href: '/experiment' }, t('Experiment: how does a group share the work?'))),
+      !complete && h('p', { class: 'note' }, withCode(t('Groups may be missing here, because a partition of `__consumer_offsets` has no leader.'))),
       groups.length === 0
-        ? h('p', { class: 'soft' }, this.app.doubt ?? withCode(t('No groups yet. A consumer with a `group.id` creates one.')))
+        ? complete && h('p', { class: 'soft' }, this.app.doubt ?? withCode(t('No groups yet. A consumer with a `group.id` creates one.')))
         : this.list.view(t('Groups'), columns(), groups, (group) => [
-          h('a', { href: path('groups', group.id) }, group.id),
+          h('a', { href: groupPath(group.id) }, group.id),
           h('span', { title: states()[group.state] ?? '' }, group.state), group.protocol,
-          known(group.members), known(group.lag)]));
+          known(group.members), listedLag(group)]));
   }
 
   one() {
-    const { state, type, generation, protocol, offsets } = this.answer;
+    const { state, type, generation, protocol, other_partitions: others = [] } = this.answer;
+    const offsets = [...this.answer.offsets, ...others]
+      .sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
     if (this.app.console.live && !this.history && ['classic', 'consumer'].includes(type)) {
       this.history = new GroupHistory(this.app, this.id, (id, name) => this.actorOf(id, name));
     }
@@ -110,6 +114,7 @@ export default class GroupsPlace {
       h('h2', null, type === 'share' ? t('Start offsets') : t('Committed offsets'),
         h('small', null, lagSummary(offsets))),
       this.offsetTable(offsets, members),
+      this.lastSet && h('p', { class: 'after', 'aria-live': 'polite' }, setText(this.lastSet)),
       !this.app.console.read_only && this.reset.view(this.answer));
   }
 
@@ -145,22 +150,22 @@ export default class GroupsPlace {
             h('a', { href: path('t', each.topic, each.partition) }, `${each.topic}[${each.partition}]`)),
           h('td', { class: 'n' }, committed(each)),
           h('td', { class: 'n' }, known(each.end)),
-          h('td', { class: 'n' }, known(each.lag)),
+          h('td', { class: 'n' }, partitionLag(each)),
           h('td', { class: 'lag-cell' }, h('span', {
             class: `lag ${owner ? `by-${owner.hue}` : 'by-node'}`, 'aria-hidden': 'true',
             style: { width: `${((each.lag ?? 0) / most) * lag_width}px` } })),
-          h('td', { class: 'soft' }, each.lag > 0 && each.lag_ms !== null
-            ? t('written {} ago', span(each.lag_ms * 1000)) : ''),
+          h('td', { class: 'soft' }, remarkOn(each)),
           canReset && h('td', null, this.resetForm(each)));
       })));
   }
 
   resetForm({ topic, partition, committed: before }) {
-    const submit = async (event) => {
-      event.preventDefault();
-      const offset = Number(event.currentTarget.elements.offset.value);
-      await this.app.try(() =>
-        send('POST', path('api', 'groups', this.id, 'offsets'), { topic, partition, offset }));
+    const submit = async ({ currentTarget }) => {
+      const wanted = Number(currentTarget.elements.offset.value);
+      const answer = await this.app.try(() =>
+        send('POST', groupPath(this.id, ['api'], ['offsets']), { topic, partition, offset: wanted }));
+      this.lastSet = answer && { ...answer.offsets[0], wanted };
+      this.app.redraw();
       await this.refresh.now();
     };
     return h('form', { class: 'inline', onsubmit: submit },
@@ -170,12 +175,36 @@ export default class GroupsPlace {
   }
 }
 
+const setText = ({ topic, partition, offset, wanted }) => `✓ ${t('The offset of {} is {} now.', `${topic}[${partition}]`, number(offset))} ` +
+  (offset > wanted ? t('The records before offset {} were deleted.', number(offset)) : '');
+
+const range = (least, most) => (least === most ? number(least) : t('{} to {}', number(least), number(most)));
+
+function listedLag({ lag, lag_min: least, lag_max: most }) {
+  if (lag !== null || least === undefined || (most === null && least === 0)) return known(lag);
+  return most === null ? t('at least {}', number(least))
+    : h('span', { title: t('In a partition without a commit, auto.offset.reset decides where the group starts') }, range(least, most));
+}
+
+// Without a valid commit, a consumer starts at the start or at the end, as its auto.offset.reset says.
+const lengthOf = ({ start = 0, end }) => (start === null || end === null ? null : end - start);
+const partitionLag = (each) => (each.lag !== null || lengthOf(each) === null ? known(each.lag) : range(0, lengthOf(each)));
+
+function remarkOn({ committed: offset, start, end, lag, lag_ms: age }) {
+  if (end === null) return t('✕ no leader');
+  if (offset === null) return t('no commit');
+  if (offset > end) return t('the commit is beyond the end');
+  if (offset < start) return t('deleted before it was read');
+  return lag > 0 && age !== null ? t('written {} ago', span(age * 1000)) : '';
+}
+
 // A commit at the log end does not show that the group has read the records before it.
 function lagSummary(offsets) {
   const lag = offsets.reduce((sum, each) => sum + Math.max(each.lag ?? 0, 0), 0);
-  const unknown = offsets.filter((each) => each.lag === null && each.end !== 0).length;
+  const unknown = offsets.filter((each) => each.lag === null && (lengthOf(each) !== 0 || each.committed > each.end)).length;
   if (offsets.every((each) => each.committed === null)) return t('none yet, so the lag is unknown');
-  return [lag > 0 && plural('{} offset behind', '{} offsets behind', lag),
+  const behind = plural('{} offset behind', '{} offsets behind', lag);
+  return [lag > 0 && (unknown > 0 ? t('at least {}', behind) : behind),
           unknown > 0 && plural('the lag of {} partition is unknown', 'the lag of {} partitions is unknown', unknown)]
     .filter(Boolean).join(' · ') || t('at the end of each partition');
 }

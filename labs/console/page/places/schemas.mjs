@@ -56,12 +56,13 @@ export default class SchemasPlace {
         : h(
             'p',
             { class: 'soft' },
-            registry
-              ? "No schemas yet. A producer's serializer registers its schema before its first message."
-              : [
-                  'This cluster has no topic _schemas, so it has no schema registry. ',
-                  this.app.console.labs !== false && [h('code', null, './lab up --registry'), ' starts one.'],
-                ],
+            this.app.doubt ??
+              (registry
+                ? "No schemas yet. A producer's serializer registers its schema before its first message."
+                : [
+                    'This cluster has no topic _schemas, so it has no schema registry. ',
+                    this.app.console.labs !== false && [h('code', null, './lab up --registry'), ' starts one.'],
+                  ]),
           ),
     );
   }

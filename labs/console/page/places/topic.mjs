@@ -1,15 +1,17 @@
 // One topic: /t/NAME, /t/NAME/PARTITION, and /t/NAME/PARTITION/OFFSET with that record on top. A page
-// of other messages is in the #hash, as ranges of offsets (model/pages.mjs) or as a time: #at=MS. How
+// of other messages is in the #hash, as offsets or as a time (model/pages.mjs). How
 // messages are shown, and which are open, is in the ?query. So each of these can be a link.
 import { get, path, send } from '../api.mjs';
 import { plural, t, withCode } from '../labels.mjs';
 import { LiveLog } from '../live_log.mjs';
-import { encode, isEmpty, newer, older } from '../model/pages.mjs';
+import { after, before, encode, endingWith, hasNewer, hasOlder, lengthOf } from '../model/pages.mjs';
 import { views } from '../model/preview.mjs';
-import { number } from '../model/text.mjs';
+import { timeIn } from '../model/text.mjs';
 import { Chart, topicChart } from '../parts/chart.mjs';
 import { logPicture } from '../parts/log_picture.mjs';
 import { messages } from '../parts/messages.mjs';
+import { pageNotes, searchProgress, whyEmpty } from '../parts/page_notes.mjs';
+import { deletionQuestion } from '../parts/removal_question.mjs';
 import { sendForm } from '../parts/send_form.mjs';
 import { topicTabs } from '../parts/topic_tabs.mjs';
 import { Refresh } from '../refresh.mjs';
@@ -18,7 +20,11 @@ import { h } from '../view.mjs';
 
 export default class TopicPlace {
   constructor(app, [name, partition, offset]) {
-    Object.assign(this, { app, name, title: name, layout: 'of-list', isSending: false, subjects: [] });
+    Object.assign(this, { app, name, title: name, layout: 'of-list' });
+    // Another page of the same topic keeps the forms on the screen, also while it loads.
+    const previous = app.place instanceof TopicPlace && app.place.name === name ? app.place : undefined;
+    this.sending = previous?.sending ?? { isOpen: false, subjects: [] };
+    this.knownTopic = previous?.topic;
     this.partition = partition === undefined ? undefined : Number(partition);
     this.chosen = offset === undefined ? undefined : Number(offset);
     this.query = new URLSearchParams(location.search);
@@ -27,7 +33,7 @@ export default class TopicPlace {
     this.reader = new TopicReader(app, this, location.hash.slice(1));
     this.chart = new Chart(app, topicChart(name));
     this.ready = this.reader.start();
-    this.live = new LiveLog();
+    this.live = Object.assign(new LiveLog(), { log: previous?.live.log });
     this.refresh = new Refresh(app, () => this.live.load(name, this.partition).finally(app.redraw));
     this.ready.then(() => this.refresh.isStopped || this.refresh.now());  // the table comes first
   }
@@ -40,9 +46,11 @@ export default class TopicPlace {
 
   get format() { return this.query.get('view') ?? 'text'; }
   get find() { return this.query.get('find') ?? ''; }
+  get isCommittedOnly() { return this.query.get('isolation') === 'read_committed'; }
+  get topic() { return this.live.log ?? this.reader.topic ?? this.knownTopic; }
 
   // The address of this topic with something else about it.
-  link({ partition = this.partition, ranges, ...query } = {}) {
+  link({ partition = this.partition, page, ...query } = {}) {
     const all = new URLSearchParams(this.query);
     for (const [key, value] of Object.entries({ open: '', ...query })) {
       if (value) all.set(key, value);
@@ -50,95 +58,99 @@ export default class TopicPlace {
     }
     const place = partition === undefined || partition === null ? [] : [partition];
     return path('t', this.name, ...place) + (all.size > 0 ? `?${all}` : '') +
-      (ranges ? `#${encode(ranges)}` : '');
+      (page ? `#${encode(page)}` : '');
+  }
+
+  // The address of the messages that are shown now, in another way.
+  linkHere(query) {
+    const { ranges } = this.reader;
+    return location.hash ? this.link(query) + location.hash
+      : this.link({ ...query, page: ranges?.length && endingWith(ranges) });
   }
 
   toggle(id) {
     if (!this.open.delete(id)) this.open.add(id);
     const open = [...this.open].join(' ');
     this.reader.follows = false;  // nothing moves while somebody reads
-    history.replaceState(null, '', this.link({ ranges: this.reader.ranges, open }));
+    history.replaceState(null, '', this.linkHere({ open }));
     this.app.redraw();
   }
 
   key(key) {
-    const step = { ArrowLeft: this.newerRanges(), ArrowRight: this.olderRanges() }[key];
+    const step = { ArrowLeft: this.newer, ArrowRight: this.older }[key];
     if (key === '/') document.querySelector('input[type=search]')?.focus();
-    else if (step && !isEmpty(step)) this.app.go(this.link({ ranges: step }));
+    else if (step) this.app.go(this.link({ page: step }));
     else return false;
     return true;
   }
 
-  olderRanges() {
+  get older() {
     const { ranges, topic } = this.reader;
-    if (!ranges) return [];
-    const pages = older(ranges, topic.partitions);
-    if (!this.find) return pages;  // a search goes on until it has found enough
-    return pages.map((page) =>
-      ({ ...page, from: topic.partitions.find((each) => each.index === page.partition).start }));
+    return ranges && hasOlder(ranges, topic.partitions) && before(ranges);
   }
 
-  newerRanges() {
+  get newer() {
     const { ranges, topic } = this.reader;
-    return ranges ? newer(ranges, topic.partitions) : [];
+    return ranges && hasNewer(ranges, topic.partitions, this.isCommittedOnly ? 'stable' : 'end') && after(ranges);
+  }
+
+  // A response can come after the reader has left the topic.
+  goOn(address) {
+    return this.app.place.sending === this.sending ? this.app.go(address) : undefined;
   }
 
   async remove() {
-    if (!confirm(t('Delete the topic {} and all its records?', this.name))) return;
-    await this.app.try(async () => {
-      await send('DELETE', path('api', 'topics', this.name));
-      this.app.go('/t');
-    });
+    if (!confirm(deletionQuestion(this.topic))) return;
+    if (await this.app.try(() => send('DELETE', path('api', 'topics', this.name)))) await this.goOn('/t');
   }
 
-  async toggleForm() {
-    this.isSending = !this.isSending;
+  // The form opens once the subjects are known, so that nobody sends plain text to a topic with a schema.
+  async openForm() {
+    const answer = await this.app.try(() => get('/api/schemas'));
+    Object.assign(this.sending, { isOpen: true, subjects: answer?.subjects.filter(({ deleted }) => !deleted) });
     this.app.redraw();
-    const answer = this.isSending && await this.app.try(() => get('/api/schemas'));
-    if (answer) this.subjects = answer.subjects.filter(({ type, deleted }) => !deleted && type !== 'JSON');
+  }
+
+  closeForm() {
+    this.sending.isOpen = false;
     this.app.redraw();
   }
 
   sent({ partition, offset }) {
-    this.isSending = false;
-    this.app.go(path('t', this.name, partition, offset));
-  }
-
-  // Compaction and transaction markers leave fewer records than offsets.
-  summary() {
-    const { partitions } = this.reader.topic;
-    const offsets = plural('{} offset', '{} offsets', partitions.reduce((sum, each) => sum + each.end - each.start, 0));
-    const isOffline = partitions.some(({ leader }) => leader === null || leader < 0);
-    return { partitions: partitions.length, offsets: isOffline ? t('unknown number of offsets') : offsets };
+    this.closeForm();
+    return this.goOn(path('t', this.name, partition, offset));
   }
 
   view() {
-    const { topic } = this.reader;
+    const { topic } = this;
     if (!topic) {  // the configuration can be read even if the messages cannot
       return this.app.waiting(t('Loading the messages …')) ?? (this.app.error.status > 500 &&
         h('main', { class: 'topic-place' }, h('h1', null, this.name), topicTabs(this.name, 'Messages')));
     }
-    const { partitions, offsets } = this.summary();
+    // Compaction and transaction markers leave fewer records than offsets.
+    const length = lengthOf(topic.partitions);
+    const offsets = length === null ? t('unknown number of offsets') : plural('{} offset', '{} offsets', length);
     return h('main', { class: 'topic-place' },
       h('h1', null, this.name, h('small', null,
-        `${plural('{} partition', '{} partitions', partitions)} · ${offsets}`,
+        `${plural('{} partition', '{} partitions', topic.partitions.length)} · ${offsets}`,
         Object.entries(topic.config ?? {}).map(([key, value]) => ` · ${key}=${value}`)),
       this.buttons()),
       topicTabs(this.name, 'Messages'),
       this.app.diagnoses.list((one) => one.topic === this.name),
-      this.isSending && sendForm(this.app, topic, this.subjects, (at) => this.sent(at)),
-      logPicture(this.live.log ?? topic,
-                 { cellWidth: 88, chosen: this.partition, link: (partition) => this.link({ partition }) }),
+      this.sending.isOpen && sendForm(this.app, topic, this.sending.subjects, (at) => this.sent(at)),
+      logPicture(topic, { cellWidth: 88, chosen: this.partition, link: (partition) => this.link({ partition }) }),
       this.chart.view(),
       !this.app.console.drill && this.transactions(topic),
       this.tools(),
-      this.reader.records && this.table());
+      this.reader.records ? this.table() : this.app.waiting(t('Loading the messages …')));
   }
 
+  // Only the brokers write to an internal topic, and they need it.
   buttons() {
-    if (this.app.console.read_only) return undefined;
+    if (this.app.console.read_only || this.topic.internal) return undefined;
+    const { isOpen } = this.sending;
     return h('span', { class: 'aside buttons' },
-      h('button', { class: 'plain', 'aria-expanded': `${this.isSending}`, onclick: () => this.toggleForm() },
+      h('button', { class: 'plain', 'aria-expanded': `${isOpen}`, onclick: () => (isOpen ? this.closeForm() : this.openForm()) },
         t('Send a message')),
       h('button', { class: 'plain', onclick: () => this.remove() }, t('Delete the topic')));
   }
@@ -151,54 +163,50 @@ export default class TopicPlace {
   }
 
   tools() {
-    const goTo = (name) => (event) => {
-      event.preventDefault();
-      const value = event.currentTarget.elements[name].value.trim();
-      this.search(name, value);
-    };
-    const committed = this.query.get('isolation') === 'read_committed';
+    const form = (go, title, ...fields) =>
+      h('form', { onsubmit: ({ currentTarget }) => go(currentTarget.elements) }, fields, h('button', { class: 'plain' }, title));
+    const { partitions } = this.topic;
+    const committed = this.isCommittedOnly;
     return h('div', { class: 'tools' },
       h('button', { class: 'plain', 'aria-pressed': `${this.reader.follows}`,
-                    onclick: () => this.app.go(this.link()) },
+                    onclick: () => this.app.go(this.link({ find: '' })) },
       `${this.reader.follows ? '● ' : ''}${t('newest')}`),
-      h('form', { onsubmit: goTo('offset') }, h('label', null, `${t('offset')} `,
-        h('input', { name: 'offset', inputmode: 'numeric', size: 8, pattern: '[0-9]+' }))),
-      h('form', { onsubmit: goTo('time') }, h('label', null, `${t('time')} `,
-        h('input', { name: 'time', type: 'datetime-local', step: 1 }))),
-      h('form', { onsubmit: goTo('find') }, h('input', {
-        type: 'search', name: 'find', placeholder: t('text, or $.customer.id = 7'),
-        value: this.typed ?? this.find, oninput: ({ target }) => { this.typed = target.value; },
-        'aria-label': t('Find messages by text or by a JSON path'), size: 26 })),
+      form(({ offset, where }) => this.goToOffset(Number(offset.value), where?.value), t('Go'),
+        h('label', null, `${t('offset')} `,
+          h('input', { name: 'offset', inputmode: 'numeric', size: 8, required: true, pattern: '\\s*[0-9]{1,15}\\s*' })),
+        partitions.length > 1 && h('select', { name: 'where', 'aria-label': t('Partition of the offset'), value: `${this.partition ?? ''}` },
+          h('option', { value: '' }, t('any partition')),
+          partitions.map(({ index }) => h('option', { value: `${index}` }, t('partition {}', index))))),
+      form(({ time }) => this.app.go(this.link({ page: { at: timeIn(time.value) } })), t('Go'),
+        h('label', null, `${t('time')} `, h('input', { name: 'time', type: 'datetime-local', step: 1, required: true }))),
+      form(({ find }) => this.app.go(this.link({ find: find.value.trim() })), t('Find'),
+        h('input', { type: 'search', name: 'find', placeholder: t('text, or $.customer.id = 7'), value: this.find,
+                     'aria-label': t('Find messages by text or by a JSON path'), size: 22 })),
       h('label', { title: t('What a consumer with isolation.level=read_committed gets') },
         h('input', { type: 'checkbox', checked: committed, onchange: () => this.app.go(
           this.link({ isolation: committed ? '' : 'read_committed' })) }), ` ${t('committed only')}`),
       h('span', { class: 'choices aside', role: 'group', 'aria-label': t('Show values as') },
         views().map(([name, title]) => h('button', {
           'aria-pressed': `${this.format === name}`,
-          onclick: () => this.app.go(this.link({ view: name === 'text' ? '' : name,
-                                                 ranges: this.reader.ranges })),
+          onclick: () => this.app.go(this.linkHere({ view: name === 'text' ? '' : name })),
         }, title))));
   }
 
-  search(name, value) {
-    if (name === 'find') this.app.go(this.link({ find: value }));
-    else if (name === 'offset' && value) {
-      this.app.go(path('t', this.name, this.partition ?? this.reader.topic.partitions[0].index, value) +
-        location.search);
-    } else if (value) this.app.go(`${this.link()}#at=${new Date(value).getTime()}`);
+  // Without a partition, it takes the first one whose log has the offset, or else the longest one.
+  goToOffset(offset, where) {
+    const { partitions } = this.topic;
+    const found = partitions.find(({ start, end }) => start <= offset && offset < end) ??
+      partitions.toSorted((a, b) => b.end - a.end)[0];
+    const query = new URLSearchParams(this.query);
+    for (const name of ['find', 'open']) query.delete(name);
+    return this.app.go(path('t', this.name, where || found.index, offset) + (query.size > 0 ? `?${query}` : ''));
   }
 
   table() {
-    const { records, scanned, more } = this.reader;
-    const before = this.olderRanges();
-    const after = this.newerRanges();
-    const page = (ranges, title) => (isEmpty(ranges) ? h('span', { class: 'soft' }, title)
-      : h('a', { href: this.link({ ranges }) }, title));
-    const nothing = this.find ? t('Nothing found in {} messages.', number(scanned)) : t('No messages here.');
-    return [records.length === 0 ? h('p', { class: 'empty' }, nothing) : messages(this),
-            h('p', { class: 'pages' }, page(after, t('← newer')), page(before, t('older →')),
-              this.find && h('span', { class: 'soft' },
-                t('{} in {}', plural('{} match', '{} matches', records.length), plural('{} message', '{} messages', scanned)),
-                more && `; ${t('older messages were not searched yet')}`))];
+    const step = (page, title) => (page ? h('a', { href: this.link({ page }) }, title) : h('span', { class: 'soft' }, title));
+    return [this.find && h('p', { class: 'soft' }, searchProgress(this)),
+            pageNotes(this),
+            this.reader.records.length === 0 ? h('p', { class: 'empty' }, whyEmpty(this)) : messages(this),
+            h('p', { class: 'pages' }, step(this.newer, t('← newer')), step(this.older, t('older →')))];
   }
 }

@@ -2,6 +2,7 @@
 // leader, so a topic without one can be changed too.
 import { get, path, send } from '../api.mjs';
 import { plural, t } from '../labels.mjs';
+import { settingQuestion } from '../parts/removal_question.mjs';
 import { inUnitOf, sourceOf, unitAndMeaning, valueView, withoutTags } from '../parts/setting_value.mjs';
 import { topicTabs } from '../parts/topic_tabs.mjs';
 import { Refresh } from '../refresh.mjs';
@@ -101,6 +102,19 @@ export default class TopicConfigPlace {
     await this.refresh.now();
   }
 
+  /**
+   * Changes a setting, after a question if that removes records. Null restores the default.
+   * @type {(name: string, value: string | null, done: string) => Promise<void>}
+   */
+  async changeSetting(name, value, done) {
+    const settings = this.topic?.settings ?? [];
+    const fallback = settings.find((each) => each.name === name)?.default;
+    const present = Object.fromEntries(settings.map((each) => [each.name, each.value]));
+    const next = value ?? (fallback ? inUnitOf(name, fallback).value : null);
+    const question = await settingQuestion(this.name, present, name, next);
+    if (!question || confirm(question)) await this.change(name, 'config', { config: { [name]: value } }, done);
+  }
+
   /** @param {string} where */
   edit(where) {
     this.set({ editing: where, focus: where, typed: undefined, refused: null, done: '' });
@@ -126,7 +140,7 @@ export default class TopicConfigPlace {
 
   /**
    * @param {object} props
-   * @param {(wanted: string) => void} submit
+   * @param {(wanted: string) => unknown} submit
    * @param {unknown[]} children
    */
   form(props, submit, ...children) {
@@ -138,8 +152,7 @@ export default class TopicConfigPlace {
           if (key === 'Escape') this.cancel();
         },
         onsubmit: (/** @type {Event & { currentTarget: HTMLFormElement }} */ event) => {
-          event.preventDefault();
-          submit(event.currentTarget.wanted.value);
+          return submit(event.currentTarget.wanted.value);
         },
       },
       children,
@@ -153,7 +166,7 @@ export default class TopicConfigPlace {
     const own = settings.filter(({ source }) => source === 'topic');
     const listedFirst = (this.listedFirst ??= own.map(({ name }) => name));
     const shown = settings
-      .filter(({ name }) => name.includes(this.find.trim()))
+      .filter(({ name }) => name.includes(this.find.trim()) || name === this.editing)
       .sort((one, other) => Number(listedFirst.includes(other.name)) - Number(listedFirst.includes(one.name)));
     this.canChange = this.app.console.read_only === false;
     return h(
@@ -323,7 +336,7 @@ export default class TopicConfigPlace {
    * @param {boolean} isOwn
    */
   buttons(name, isOwn) {
-    const reset = () => this.change(name, 'config', { config: { [name]: null } }, t('{} has its default again.', name));
+    const reset = () => this.changeSetting(name, null, t('{} has its default again.', name));
     return h(
       'span',
       { class: 'buttons' },
@@ -349,12 +362,7 @@ export default class TopicConfigPlace {
     const meaning = unitAndMeaning(name, this.typed ?? value ?? '');
     /** @param {string} wanted */
     const save = (wanted) =>
-      this.change(
-        name,
-        'config',
-        { config: { [name]: wanted.trim() } },
-        t('{} is {} now.', name, wanted.trim() || t('empty')),
-      );
+      this.changeSetting(name, wanted.trim(), t('{} is {} now.', name, wanted.trim() || t('empty')));
     return (
       (this.editing === name || error) &&
       h(

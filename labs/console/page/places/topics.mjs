@@ -60,13 +60,11 @@ export default class TopicsPlace {
   }
 
   async create(event) {
-    event.preventDefault();
     const { name, partitions, replicas } = event.currentTarget.elements;
-    await this.app.try(async () => {
-      await send('POST', '/api/topics', { name: name.value, partitions: Number(partitions.value),
-                                          replication_factor: Number(replicas.value), config: {} });
-      this.app.go(path('t', name.value));
-    });
+    const wanted = { name: name.value, partitions: Number(partitions.value),
+                     replication_factor: Number(replicas.value), config: {} };
+    const isCreated = await this.app.try(() => send('POST', '/api/topics', wanted));
+    if (isCreated && this.app.place === this) await this.app.go(path('t', wanted.name));
   }
 
   view() {
@@ -100,9 +98,9 @@ export default class TopicsPlace {
   }
 
   form() {
-    const field = (name, title, more) => h('label', null, `${title} `, h('input', { name, ...more }));
+    const field = (name, title, more) => h('label', null, `${title} `, h('input', { name, required: true, ...more }));
     return h('form', { class: 'box', onsubmit: (event) => this.create(event) },
-      field('name', t('Name'), { required: true, pattern: '[a-zA-Z0-9._\\-]+', maxlength: 249,
+      field('name', t('Name'), { pattern: '[a-zA-Z0-9._\\-]+', maxlength: 249,
                               title: t('Letters, digits, dot, underscore and hyphen') }),
       field('partitions', t('Partitions'), { type: 'number', min: 1, max: 1000, value: '1' }),
       field('replicas', t('Replication factor'), { type: 'number', min: 1, max: 9, value: '1' }),

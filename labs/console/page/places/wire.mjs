@@ -5,6 +5,7 @@ import { loadedPath, nextStep } from '../course/path.mjs';
 import { Follower } from '../follower.mjs';
 import { plural, t, withCode } from '../labels.mjs';
 import { placeOf } from '../model/messages.mjs';
+import { day } from '../model/text.mjs';
 import { Player, recordingView, timeInHash } from '../player.mjs';
 import { LiveTimeline } from '../quorum/live_timeline.mjs';
 import { h, styled } from '../view.mjs';
@@ -145,7 +146,9 @@ export default class WirePlace {
     const { live, skipped, isConnected } = this.follower;
     const dropped = live.dropped + skipped;
     const word = !isConnected ? `○ ${t('not connected')}` : this.follows ? `● ${t('live')}` : `‖ ${t('held')}`;
+    const date = this.player.beat && day(this.player.beat.time / 1000);  // the rows have only the time of day
     return [h('b', { role: 'status' }, word),
+            date !== day(Date.now()) && date && h('span', null, date),
             this.waiting > 0 && h('button', { class: 'link', onclick: () => this.follow() },
                                   plural('{} new event: go to the end', '{} new events: go to the end', this.waiting)),
             dropped > 0 && plural('{} event not shown', '{} events not shown', dropped)];

@@ -2,7 +2,7 @@
 import { get } from '../api.mjs';
 import { t } from '../labels.mjs';
 import { lastElectionIn } from '../model/quorum.mjs';
-import { clock } from '../model/text.mjs';
+import { clock, moment } from '../model/text.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 import { sentenceOf } from './picture.mjs';
@@ -99,7 +99,7 @@ export class LiveTimeline {
         'span',
         { class: step ? 'past' : 'soft' },
         step
-          ? t('step {} of {}, at {}', shown.indexOf(step) + 1, shown.length, clock(step.time_us / 1000))
+          ? t('step {} of {}, at {}', shown.indexOf(step) + 1, shown.length, moment(step.time_us / 1000))
           : `● ${t('live')}`,
       ),
       button(t('Replay the election'), !election, () => this.seek(election)),
