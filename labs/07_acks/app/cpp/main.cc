@@ -1,5 +1,5 @@
-// Lab 07. Send the lines of $LAB_DATA/orders.txt to `orders`, and write into `ledger` those that
-// are stored. This program writes all of them.
+// Lab 07. Send the lines of $LAB_DATA/orders.txt to `orders`, and write into `ledger` those that are
+// stored. This program writes all of them.
 #include <librdkafka/rdkafkacpp.h>
 
 #include <cstdlib>
@@ -21,29 +21,24 @@ void send(RdKafka::Producer& producer, const std::string& topic, std::string lin
   }
 }
 
-// TODO: librdkafka calls a DeliveryReportCb for each message when the result is known:
-//   class Reports : public RdKafka::DeliveryReportCb {
-//     void dr_cb(RdKafka::Message& message) override { ... message.err(), message.payload() ... }
-//   };
-// and a Conf takes it: set(*conf, "dr_cb", &reports).
-
 }  // namespace
 
 int main() {
+  std::vector<std::string> sent;
   auto conf = configuration();
   set(*conf, "batch.num.messages", "10");
-  set(*conf, "acks", "1");  // TODO: which replicas must have the record?
-  auto orders = create<RdKafka::Producer>(*conf);
-  std::vector<std::string> sent;
+  set(*conf, "acks", "1");  // TODO 2: which replicas must have the record?
+  // TODO 3: only its delivery report says whether an order is stored.
+  auto producer = create<RdKafka::Producer>(*conf);
   std::ifstream lines(environment("LAB_DATA") + "/orders.txt");
   if (!lines) {
     Caller().fail("cannot open the input file");
   }
   for (std::string line; std::getline(lines, line);) {
-    send(*orders, "orders", line);
+    send(*producer, "orders", line);
     sent.push_back(line);
   }
-  check(orders->flush(30000));
+  check(producer->flush(30000));
 
   auto plain = configuration();
   set(*plain, "dr_cb", &stop_on_error);

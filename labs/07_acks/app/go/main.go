@@ -33,24 +33,24 @@ func main() {
 	check(err)
 	defer file.Close()
 
-	orders := newClient(
-		kgo.RequiredAcks(kgo.LeaderAck()), // TODO: which replicas must have the record?
+	client := newClient(
+		kgo.RequiredAcks(kgo.LeaderAck()), // TODO 2: which replicas must have the record?
 		kgo.DisableIdempotentWrite(),
 		kgo.ManualFlushing()) // each flush sends one batch
-	defer orders.Close()
+	defer client.Close()
 	var sent [][]byte
 	lines := bufio.NewScanner(file)
-	for lines.Scan() {
+	for count := 1; lines.Scan(); count++ {
 		order := []byte(lines.Text())
-		// TODO: the last argument is called with (record, error) when the result is known.
-		orders.Produce(ctx, &kgo.Record{Topic: "orders", Value: order}, nil)
+		// TODO 3: only its delivery report says whether an order is stored.
+		client.Produce(ctx, &kgo.Record{Topic: "orders", Value: order}, nil)
 		sent = append(sent, order)
-		if len(sent)%batchSize == 0 {
-			check(orders.Flush(ctx))
+		if count%batchSize == 0 {
+			check(client.Flush(ctx))
 		}
 	}
 	check(lines.Err())
-	check(orders.Flush(ctx))
+	check(client.Flush(ctx))
 
 	ledger := newClient()
 	defer ledger.Close()

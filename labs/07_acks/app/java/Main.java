@@ -17,19 +17,19 @@ KafkaProducer<String, String> newProducer() {
   var settings = new Properties();
   settings.put("bootstrap.servers", System.getenv("BOOTSTRAP"));
   settings.put("batch.size", "400"); // bytes: about ten orders
-  settings.put("acks", "1"); // TODO: which replicas must have the record?
+  settings.put("acks", "1"); // TODO 2: which replicas must have the record?
   return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
 }
 
 void main() throws Exception {
   var sent = new ArrayList<String>();
-  try (var orders = newProducer()) {
+  try (var producer = newProducer()) {
     for (String order : Files.readAllLines(Path.of(System.getenv("LAB_DATA"), "orders.txt"))) {
-      // TODO: send(record, (metadata, error) -> ...) calls you when the result is known.
-      orders.send(new ProducerRecord<>("orders", order));
+      // TODO 3: only its delivery report says whether an order is stored.
+      producer.send(new ProducerRecord<>("orders", order));
       sent.add(order);
     }
-    orders.flush();
+    producer.flush();
   }
   try (var ledger = newProducer()) {
     for (String order : sent) {

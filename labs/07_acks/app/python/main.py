@@ -13,21 +13,21 @@ def stop_on_error(error, _message):
 
 BOOTSTRAP = os.environ["BOOTSTRAP"]
 
-orders = Producer({
+producer = Producer({
     "bootstrap.servers": BOOTSTRAP,
     "batch.num.messages": 10,
-    "acks": "1",  # TODO: which replicas must have the record?
+    "acks": "1",  # TODO 2: which replicas must have the record?
 })
 sent = []
 with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as lines:
     for line in lines:
         order = line.rstrip("\n")
-        # TODO: on_delivery=FUNCTION is called with (error, message) when the result is known.
-        orders.produce("orders", order)
+        # TODO 3: only its delivery report says whether an order is stored.
+        producer.produce("orders", order)
         sent.append(order)
-        while len(orders) >= 10_000:  # the queue is limited
-            orders.poll(0.1)
-orders.flush()
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
+producer.flush()
 
 ledger = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for order in sent:
