@@ -31,7 +31,7 @@ int main() {
   Reports reports;
   auto conf = configuration();
   set(*conf, "batch.num.messages", "10");  // small batches: a payment does not wait for many others
-  // TODO: which settings make a retry harmless?
+  // TODO: which setting makes a retry harmless?
   set(*conf, "dr_cb", &reports);
   auto producer = create<RdKafka::Producer>(*conf);
 

@@ -1,5 +1,5 @@
-"""Lab 08. Sends every line of $LAB_DATA/payments.txt to the topic `payments`, in order. The broker's answer
-to one request gets lost, and the client sends that request again."""
+"""Lab 08. Sends every line of $LAB_DATA/payments.txt to the topic `payments`, in order.
+The broker's answer to one request gets lost, and the client sends that request again."""
 import os
 import sys
 
