@@ -1,5 +1,5 @@
-// Lab 11. A worker: reads SOURCE, and for each message has an effect, a record in SINK.
-// It is killed often in each mode, and started again.
+// Lab 11. A worker: reads SOURCE, and for each record has an effect, a record in SINK.
+// The grader kills it often in each mode, and starts it again.
 #include <librdkafka/rdkafkacpp.h>
 
 #include <cstdlib>
@@ -91,7 +91,7 @@ int main() {
   int64_t next = worker.position();
   while (next < count) {
     auto message = worker.next();
-    // TODO: MODE says which of the two must not happen: a lost effect, or a repeated one.
+    // TODO: MODE says what must not happen: a lost effect, or a repeated one.
     (void)at_least_once;
     worker.commit(*message);
     worker.act(*message);

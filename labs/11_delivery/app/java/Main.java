@@ -1,5 +1,5 @@
-// Lab 11. A worker: reads SOURCE, and for each record has an effect, a record in SINK. The grader
-// kills it often in each mode, and starts it again.
+// Lab 11. A worker: reads SOURCE, and for each record has an effect, a record in SINK.
+// The grader kills it often in each mode, and starts it again.
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;

@@ -1,5 +1,5 @@
-"""Lab 11. A worker: reads SOURCE, and for each message has an effect, a record in SINK. It is killed often
-in each mode, and started again."""
+"""Lab 11. A worker: reads SOURCE, and for each record has an effect, a record in SINK.
+The grader kills it often in each mode, and starts it again."""
 import os
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition

@@ -1,5 +1,6 @@
-// Lab 11. A worker: reads SOURCE, and for each record has an effect, a record in SINK. The grader
-// kills it often in each mode, and starts it again. Its settings are in application.properties.
+// Lab 11. A worker: reads SOURCE, and for each record has an effect, a record in SINK.
+// The grader kills it often in each mode, and starts it again.
+// Its settings are in application.properties.
 package shop;
 
 import java.util.Map;
