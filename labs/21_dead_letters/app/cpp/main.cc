@@ -1,5 +1,5 @@
-// Lab 21. A worker: reads SOURCE, and charges each order at the bank. The grader starts one worker for the
-// topic orders and one for the topic retry. It kills both often, and starts them again.
+// Lab 21. A worker: reads SOURCE, and charges each order at the bank. The grader starts one worker
+// for the topic orders and one for the topic retry. It kills both often, and starts them again.
 #include <librdkafka/rdkafkacpp.h>
 
 #include <chrono>
@@ -164,11 +164,13 @@ int main() {
   reader.subscribe(environment("SOURCE"));
   while (true) {
     Record record = reader.next();
+    // TODO 3: a retry must wait for its pause.
     const std::string answer = bank.charge(record.value);
     if (answer.starts_with("paid")) {
       writer.write("paid", record.key, answer);
     } else {
-      // TODO: this order is lost. Where should it go, and what must its record say?
+      // TODO 4: where did this order come from, and why did it fail?
+      // TODO 2: this order is lost. Where should it go?
       std::cerr << "skipped: " << record.value << " " << answer << "\n";
     }
     reader.commit(record);

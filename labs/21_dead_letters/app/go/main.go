@@ -1,5 +1,5 @@
-// Lab 21. A worker: reads SOURCE, and charges each order at the bank. The grader starts one worker for the topic
-// orders and one for the topic retry. It kills both often, and starts them again.
+// Lab 21. A worker: reads SOURCE, and charges each order at the bank. The grader starts one worker
+// for the topic orders and one for the topic retry. It kills both often, and starts them again.
 package main
 
 import (
@@ -73,11 +73,13 @@ func headersOf(record *kgo.Record) map[string]string {
 }
 
 func handle(record *kgo.Record) {
+	// TODO 3: a retry must wait for its pause.
 	answer := bank.Charge(ctx, record.Value)
 	if strings.HasPrefix(answer, "paid") {
 		write("paid", record.Key, []byte(answer), nil)
 	} else {
-		// TODO: this order is lost. Where should it go, and what must its record say?
+		// TODO 4: where did this order come from, and why did it fail?
+		// TODO 2: this order is lost. Where should it go?
 		log.Printf("skipped: %s %s", record.Value, answer)
 	}
 	commit(record)

@@ -94,11 +94,13 @@ void sleepUntil(long timestampMs) throws InterruptedException {
 }
 
 void handle(ConsumerRecord<String, String> record) throws Exception {
+  // TODO 3: a retry must wait for its pause.
   String answer = bank.charge(record.value());
   if (answer.startsWith("paid")) {
     write("paid", record.key(), answer, Map.of());
   } else {
-    // TODO: this order is lost. Where should it go, and what must its record say?
+    // TODO 4: where did this order come from, and why did it fail?
+    // TODO 2: this order is lost. Where should it go?
     IO.println("skipped: " + record.value() + " " + answer);
   }
   commit(record);

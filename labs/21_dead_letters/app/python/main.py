@@ -1,8 +1,9 @@
-"""Lab 21. A worker: reads SOURCE, and charges each order at the bank. The grader starts one worker for the topic
-orders and one for the topic retry. It kills both often, and starts them again."""
+"""Lab 21. A worker: reads SOURCE, and charges each order at the bank. The grader starts one worker
+for the topic orders and one for the topic retry. It kills both often, and starts them again."""
 
 import os
 import time
+from collections.abc import Mapping
 
 from bank import Bank
 from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
@@ -30,9 +31,9 @@ consumer = Consumer(
 )
 
 
-def write(topic: str, key: bytes | None, value: bytes | str | None, headers: dict[str, str]) -> None:
+def write(topic: str, key: bytes | None, value: bytes | str | None, headers: Mapping[str, str | int]) -> None:
     """Returns when the record is stored."""
-    producer.produce(topic, value, key, headers=list(headers.items()))
+    producer.produce(topic, value, key, headers=[(name, str(text)) for name, text in headers.items()])
     producer.flush()
 
 
@@ -50,11 +51,13 @@ def sleep_until(timestamp_ms: int) -> None:
 
 
 def handle(message: Message) -> None:
+    # TODO 3: a retry must wait for its pause.
     answer = bank.charge(message.value())
     if answer.startswith("paid"):
         write("paid", message.key(), answer, {})
     else:
-        # TODO: this order is lost. Where should it go, and what must its record say?
+        # TODO 4: where did this order come from, and why did it fail?
+        # TODO 2: this order is lost. Where should it go?
         print("skipped:", message.value(), answer, flush=True)
     commit(message)
 
