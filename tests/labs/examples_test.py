@@ -8,6 +8,7 @@ import itertools
 import os
 import re
 import subprocess
+import time
 
 import pytest
 from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaError, Producer, TopicPartition
@@ -52,10 +53,10 @@ class Trial:
     def create_weather(self, partitions=3):
         self.admin.create_topics([NewTopic("weather", partitions, 1)])["weather"].result()
 
-    def give_one_record(self):
+    def give_one_record(self, written_ms=WRITTEN_MS):
         self.create_weather()
         producer = Producer(self.settings)
-        producer.produce("weather", "cloudy", "Oslo", partition=2, timestamp=WRITTEN_MS, headers={"station": "5"})
+        producer.produce("weather", "cloudy", "Oslo", partition=2, timestamp=written_ms, headers={"station": "5"})
         assert producer.flush(30) == 0
 
     def give_records(self, partitions, in_transaction):
@@ -119,18 +120,18 @@ def creates_the_topic(trial):
     assert trial.attempt().returncode != 0, "the topic exists"
 
 
-def fails_if_rejected(trial):
+def fails_if_rejected(trial, given=""):
     trial.reject_writes()
-    done = trial.attempt()
+    done = trial.attempt(given)
     assert re.search(TOO_LARGE, done.stdout), done.stdout
     assert done.returncode != 0 or trial.example.language == "sh"  # Kafka's console producer only prints the error
 
 
-def writes(trial, key=None):
+def writes(trial, key=None, given=""):
     trial.create_weather()
-    trial.run()
+    trial.run(given)
     assert trial.wait_for_record().key() == key
-    fails_if_rejected(trial)
+    fails_if_rejected(trial, given)
 
 
 def writes_with_a_header(trial):
@@ -204,8 +205,11 @@ def leaves_its_group_at_sigterm(trial):
     assert trial.admin.describe_consumer_groups([group])[group].result().members == []
 
 
-def prints_the_records_time(trial):
-    prints(r"\d+h\d+m" if trial.example.language == "go" else str(WRITTEN_MS))(trial)  # Go prints the age
+def waits_for_the_record(trial):
+    written_ms = time.time_ns() // 1_000_000 + 5000  # later than the example starts
+    trial.give_one_record(written_ms)
+    trial.run("record")
+    assert time.time_ns() // 1_000_000 >= written_ms + 500
 
 
 def configures_photos(trial):
@@ -270,7 +274,7 @@ CHECKS = {
     "04-step3": prints("offset 0 of 2"),
     "06-step2": configures_photos,
     "07-step3": prints_each_report,
-    "12-step2": writes,
+    "12-step2": functools.partial(writes, given="id"),
     "12-step3": commits_in_a_transaction,
     "14-step2": changes_the_retention,
     "16-step3": reads_rows,
@@ -278,10 +282,11 @@ CHECKS = {
     "20-step2": only_configures_a_client,
     "20-step5": changes_the_password,
     "21-step2": writes_with_a_header,
-    "21-step3": prints_the_records_time,
+    "21-step3": waits_for_the_record,
+    "21-step4": prints("0 in weather-2"),
     "22-step1": sets_the_compatibility,
     "22-step4": catches_the_expected_error,
-    "23-step1": prints_the_records_time,
+    "23-step1": prints(str(WRITTEN_MS)),
     "23-step2": prints("3600000 300000"),
     "23-step4": commits_in_a_transaction,
     "30-step1": prints_exactly(r"\w+ is new", ["Oslo is new", "Rome is new"]),
@@ -307,9 +312,9 @@ SEQUELS = {
     "21-step2-cpp": "std::cout << station;",
     "21-step2-python": "print(station)",
     "21-step2-java": "IO.println(station);",
-    "21-step3-cpp": "std::cout << written_ms;",
-    "21-step3-python": "print(written_ms)",
-    "21-step3-java": "IO.println(writtenMs);",
+    "21-step4-cpp": "std::cout << first;",
+    "21-step4-python": "print(first)",
+    "21-step4-java": "IO.println(first);",
     "23-step1-cpp": "std::cout << written_ms;",
     "23-step1-python": "print(written_ms)",
     "23-step2-java": 'IO.println(windows.size() + " " + windows.gracePeriodMs());',

@@ -202,7 +202,7 @@ TEST(Steps, AStepThatOnlyAsksForARunStaysDone) {
 TEST(Steps, ACrashInAStepCompletesNeitherItNorALaterOne) {
   EXPECT_EQ(ticks_after("12", {"step_1", "wrong_no_begin"}), "+...");
   EXPECT_EQ(ticks_after("21", {"step_1", "wrong_number_as_header"}), "+...");
-  EXPECT_EQ(checks_in("21", "wrong_number_as_header", 2), "++..");
+  EXPECT_EQ(checks_in("21", "wrong_number_as_header", 2), "+...");
   EXPECT_EQ(ticks_after("23", {"wrong_timestamp_pair"}), "....");
 }
 
@@ -226,6 +226,21 @@ TEST(Steps, ARuleThatAStepNeedNotReachStillBelongsToIt) {
   EXPECT_EQ(ticks_after("12", {"mistake_one_id"}).at(1), '.');
   EXPECT_EQ(ticks_after("12", {"step_2", "mistake_one_id"}).at(1), 'x');
   EXPECT_EQ(ticks_after("12", {"step_2", "wrong_random_id"}).at(1), '+');  // it needs a later fault
+}
+
+TEST(Steps, ASharedTransactionalIdCompletesNoStep) {
+  EXPECT_EQ(ticks_after("12", {"step_1", "mistake_one_id_at_step_2"}), "+...");
+  EXPECT_EQ(ticks_after("12", {"step_1", "mistake_one_id"}), "+...");
+}
+
+TEST(Steps, AnOffsetAfterItsTransactionUndoesItsStepAlthoughTheProgramCrashes) {
+  EXPECT_EQ(ticks_after("12", {"step_3", "mistake_offset_after_the_commit"}), "++x.");
+}
+
+TEST(Steps, AClientsRetriesAreNotBlamedOnItsProgram) {
+  const Verdict verdict = verdict_on("08", "step_1");
+  EXPECT_EQ(verdict.findings.at(2).outcome, Outcome::Fail);
+  EXPECT_TRUE(verdict.findings.at(3).is_unreached);
 }
 
 TEST(Steps, AnErrorIsShownAlsoIfTheGraderStoppedTheProgramBeforeItCouldExit) {

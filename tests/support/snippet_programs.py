@@ -4,6 +4,7 @@ An example finds a producer, and a consumer of the group $READERS that fetches o
 $GIVEN can ask for more:
 
     record         the consumer has subscribed to `weather`, and has read one record
+    id             the producer has a transactional id
     transaction    the producer has begun a transaction, which it commits after the example
 
 A hint's fragment is only compiled. Its function has the variables of the learner's program as parameters.
@@ -43,7 +44,7 @@ def sh(_snippets, _folder):
 
 
 PYTHON_GIVEN = """
-import os, subprocess
+import os, subprocess, time
 from confluent_kafka import *
 from confluent_kafka.admin import AdminClient, NewTopic
 
@@ -56,7 +57,7 @@ if "SCHEMA_REGISTRY_URL" in os.environ:
 consumer = Consumer(settings | reading | {
     "group.id": os.environ["READERS"], "auto.offset.reset": "earliest", "enable.auto.commit": False,
     "max.partition.fetch.bytes": 1})
-producer = Producer(settings | writing | ({"transactional.id": "given"} if "transaction" in given else {}))
+producer = Producer(settings | writing | ({"transactional.id": "given"} if "transaction" in given or given == "id" else {}))
 if "record" in given:
     consumer.subscribe(["weather"])
     while (message := consumer.poll()).error():
@@ -92,7 +93,7 @@ struct Given {
   explicit Given(bool reports_end) {
     auto writing = configuration(), reading = configuration();
     set(*writing, "dr_cb", &stop_on_error);
-    if (is_given("transaction")) set(*writing, "transactional.id", "given");
+    if (is_given("transaction") || is_given("id")) set(*writing, "transactional.id", "given");
     producer = create<RdKafka::Producer>(*writing);
     set(*reading, "group.id", environment("READERS"));
     set(*reading, "auto.offset.reset", "earliest");
@@ -135,7 +136,7 @@ CPP_PARAMETERS = {
     "06": "Writer& writer, std::string name, RdKafka::Message* message, std::map<std::string, std::string> book",
     "07": "RdKafka::DeliveryReportCb& reports",
     "11": "Worker& worker, RdKafka::Message* message, bool at_least_once",
-    "12": "RdKafka::Conf* producer, RdKafka::Conf* consumer, RdKafka::Message& message",
+    "12": "RdKafka::Conf* consumer, RdKafka::Message& message",
     "17": """RdKafka::Message* message, std::map<std::string, long> totals_, std::string customer,
              void write(std::string, std::string, std::string)""",
     "20": "RdKafka::Event& event",
@@ -214,7 +215,6 @@ GO_PARAMETERS = {
     "02": "atEnd bool, partition kgo.FetchTopicPartition",
     "05": "batch []byte",
     "06": "words []string, book map[string]string, send func(string, string, []byte)",
-    "07": "orders *kgo.Client",
     "11": "atLeastOnce bool, act, commit func(*kgo.Record)",
     "12": "worker string, output *kgo.Record",
     "17": "totals map[string]int",
@@ -273,7 +273,7 @@ public class Given {
 
   void run(String step, String given) throws Exception {
     Properties writing = settings(), reading = settings();
-    if (given.contains("transaction")) writing.put("transactional.id", "given");
+    if (given.contains("transaction") || given.equals("id")) writing.put("transactional.id", "given");
     reading.putAll(Map.of("group.id", System.getenv("READERS"), "auto.offset.reset", "earliest",
         "enable.auto.commit", "false", "max.partition.fetch.bytes", "1"));
     admin = Admin.create(settings());
@@ -303,7 +303,7 @@ JAVA_PARAMETERS = {
     "04": "String customer, String[] fields",
     "05": "byte[] body",
     "06": "NewTopic visits, NewTopic addresses, String[] words, String address, Map<String, String> book",
-    "07": "KafkaProducer<String, String> orders, ProducerRecord<String, String> record",
+    "07": "ProducerRecord<String, String> record",
     "11": "boolean atLeastOnce",
     "12": "Map<TopicPartition, OffsetAndMetadata> next",
     "15": "String leader, NewTopic topic",

@@ -15,18 +15,20 @@ namespace {
 class Worker {
  public:
   Worker() {
-    auto producer = configuration();
-    set(*producer, "linger.ms", "0");
-    set(*producer, "enable.idempotence", "true");
-    set(*producer, "dr_cb", &stop_on_error);
-    producer_ = create<RdKafka::Producer>(*producer);
+    auto conf = configuration();
+    set(*conf, "linger.ms", "0");
+    set(*conf, "enable.idempotence", "true");
+    set(*conf, "dr_cb", &stop_on_error);
+    producer_ = create<RdKafka::Producer>(*conf);
+    // TODO 2: prepare the transactions once, here. Each output needs a transaction.
 
     auto consumer = configuration();
     set(*consumer, "group.id", environment("WORKER"));
     set(*consumer, "group.instance.id", environment("WORKER"));  // a restart takes over at once
     set(*consumer, "auto.offset.reset", "earliest");
     set(*consumer, "enable.auto.commit", "false");
-    set(*consumer, "isolation.level", "read_uncommitted");  // as in Java and franz-go by default
+    // TODO 4: which records may this consumer get?
+    set(*consumer, "isolation.level", "read_uncommitted");
     consumer_ = create<RdKafka::KafkaConsumer>(*consumer);
     check(consumer_->subscribe({environment("SOURCE")}));
   }
@@ -47,8 +49,8 @@ class Worker {
     check(producer_->produce(environment("SINK"), RdKafka::Topic::PARTITION_UA,
                              RdKafka::Producer::RK_MSG_COPY, output.data(), output.size(), nullptr,
                              0, 0, nullptr, nullptr));
+    // TODO 3: add the offset to the transaction here, before its commit.
     check(producer_->flush(30000));
-    // TODO: what does the group read again if the program dies here?
     check(consumer_->commitSync(&message));
   }
 

@@ -1,11 +1,12 @@
-// Lab 12. Reads SOURCE and writes one record to SINK for each record that it reads. The producer is
-// idempotent. Is that exactly-once?
+// Lab 12. Reads SOURCE and writes one record to SINK for each record that it reads.
+// The producer is idempotent. Is that exactly-once?
 package main
 
 import (
 	"context"
 	"log"
 	"os"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -22,25 +23,37 @@ func recordsOf(fetches kgo.Fetches) []*kgo.Record {
 	return fetches.Records()
 }
 
+// initTransactions prepares the producer. The broker refuses that while it aborts an old transaction.
+func initTransactions(ctx context.Context, session *kgo.GroupTransactSession) {
+	_, _, err := session.Client().ProducerID(ctx)
+	for tries := 1; err != nil && tries < 100; tries++ {
+		time.Sleep(50 * time.Millisecond)
+		_, _, err = session.Client().ProducerID(ctx)
+	}
+	check(err)
+}
+
 func main() {
 	ctx := context.Background()
 	worker, sink := os.Getenv("WORKER"), os.Getenv("SINK")
-	// TODO: kgo.NewGroupTransactSession takes the same options and more: it puts outputs and offsets into
-	// one transaction.
-	client, err := kgo.NewClient(
+	options := []kgo.Opt{
 		kgo.SeedBrokers(os.Getenv("BOOTSTRAP")),
 		kgo.ConsumerGroup(worker),
 		kgo.InstanceID(worker), // after a restart it gets its partition back at once
 		kgo.ConsumeTopics(os.Getenv("SOURCE")),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
-		kgo.DisableAutoCommit())
+		kgo.DisableAutoCommit(),
+		// TODO 4: which records may this consumer get?
+	}
+	// TODO 2: prepare the transactions once, here. Each output needs a transaction.
+	client, err := kgo.NewClient(options...)
 	check(err)
 	defer client.Close()
 	for { // the grader stops the program
 		for _, record := range recordsOf(client.PollRecords(ctx, 1)) {
 			output := &kgo.Record{Topic: sink, Value: append([]byte(worker+": "), record.Value...)}
 			check(client.ProduceSync(ctx, output).FirstErr())
-			// TODO: what does the group read again if the program dies here?
+			// TODO 3: the offset belongs in the transaction, and not in a commit of its own.
 			check(client.CommitRecords(ctx, record))
 		}
 	}

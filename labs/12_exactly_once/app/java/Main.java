@@ -1,5 +1,5 @@
-// Lab 12. Reads SOURCE and writes one record to SINK for each record that it reads. The producer is
-// idempotent. Is that exactly-once?
+// Lab 12. Reads SOURCE and writes one record to SINK for each record that it reads.
+// The producer is idempotent. Is that exactly-once?
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -29,11 +29,13 @@ KafkaConsumer<String, String> newConsumer() {
   settings.put("group.instance.id", WORKER); // a restart gets its partition back at once
   settings.put("auto.offset.reset", "earliest");
   settings.put("enable.auto.commit", "false");
+  // TODO 4: which records may this consumer get?
   return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
 }
 
 void main() throws Exception {
   var producer = newProducer();
+  // TODO 2: prepare the transactions once, here. Each output needs a transaction.
   var consumer = newConsumer();
   consumer.subscribe(List.of(System.getenv("SOURCE")));
   while (true) { // the grader stops the program
@@ -42,7 +44,7 @@ void main() throws Exception {
       var partition = new TopicPartition(record.topic(), record.partition());
       var next = Map.of(partition, new OffsetAndMetadata(record.offset() + 1));
       producer.send(new ProducerRecord<>(System.getenv("SINK"), output)).get();
-      // TODO: what does the group read again if the program dies here?
+      // TODO 3: add the offset to the transaction here, before its commit.
       consumer.commitSync(next);
     }
   }

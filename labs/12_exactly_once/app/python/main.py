@@ -1,5 +1,5 @@
-"""Lab 12. Reads SOURCE and writes one record to SINK for each record that it reads. The producer is
-idempotent. Is that exactly-once?"""
+"""Lab 12. Reads SOURCE and writes one record to SINK for each record that it reads.
+The producer is idempotent. Is that exactly-once?"""
 import os
 
 from confluent_kafka import Consumer, KafkaException, Producer
@@ -15,13 +15,14 @@ bootstrap, worker, source, sink = (
     os.environ[name] for name in ("BOOTSTRAP", "WORKER", "SOURCE", "SINK"))
 producer = Producer({"bootstrap.servers": bootstrap, "linger.ms": 0, "enable.idempotence": True,
                      "on_delivery": stop_on_error})
+# TODO 2: prepare the transactions once, here. Each output needs a transaction.
 consumer = Consumer({
     "bootstrap.servers": bootstrap,
     "group.id": worker,
     "group.instance.id": worker,  # after a restart it gets its partition back at once
     "auto.offset.reset": "earliest",
     "enable.auto.commit": False,
-    "isolation.level": "read_uncommitted",  # as in Java and franz-go by default
+    "isolation.level": "read_uncommitted",  # TODO 4: which records may this consumer get?
 })
 consumer.subscribe([source])
 while True:  # the grader stops the program
@@ -31,6 +32,6 @@ while True:  # the grader stops the program
     if message.error():
         raise KafkaException(message.error())
     producer.produce(sink, f"{worker}: ".encode() + (message.value() or b""))
+    # TODO 3: add the offset to the transaction here, before its commit.
     producer.flush()
-    # TODO: what does the group read again if the program dies here?
     consumer.commit(message=message, asynchronous=False)

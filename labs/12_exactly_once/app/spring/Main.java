@@ -1,5 +1,6 @@
-// Lab 12. Reads SOURCE and writes one record to SINK for each record that it reads. The producer is
-// idempotent. Is that exactly-once? The settings are in application.properties.
+// Lab 12. Reads SOURCE and writes one record to SINK for each record that it reads.
+// The producer is idempotent. Is that exactly-once?
+// Its settings are in application.properties.
 package shop;
 
 import org.springframework.boot.SpringApplication;
@@ -13,13 +14,15 @@ class Main {
 
   Main(KafkaTemplate<String, String> kafka) {
     this.kafka = kafka;
+    // TODO 2: create a producer here, before the first record.
   }
 
   @KafkaListener(topics = "${SOURCE}")
   void handle(String input) {
     kafka.send(System.getenv("SINK"), System.getenv("WORKER") + ": " + input).join();
-    // TODO: what does the group read again if the program dies here?
   }
+
+  // TODO 4: exit after a failed transaction, and when the container stops.
 
   static void main(String[] args) {
     SpringApplication.run(Main.class, args);
