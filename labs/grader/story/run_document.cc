@@ -109,15 +109,25 @@ std::string quorum_of_recording(const std::vector<evidence::Entry>& entries) {
   return timeline.json();
 }
 
-// Returns when the learner's part of the run ended, or null if that is unknown. The error probe and
-// the stop of the brokers follow it.
+// Returns when the grader's own part of the run began, or null if there is none: the error probe, or
+// the stop of a cluster's nodes.
 Json task_end_of(const Model& model) {
   int64_t end_us = deed_time_us<action::BeginProbe>(model);
-  if (!model.incarnations.empty()) {
-    end_us = std::min(end_us,
-                      std::ranges::max(model.incarnations, {}, &Incarnation::ended_us).ended_us);
+  if (end_us == INT64_MAX && !model.run.nodes.empty() && !model.incarnations.empty()) {
+    end_us = std::ranges::max(model.incarnations, {}, &Incarnation::ended_us).ended_us;
+    for (const Deed& deed : model.deeds) {
+      end_us = std::max(end_us, deed.time_us);
+    }
   }
   return end_us != INT64_MAX ? Json(end_us) : Json();
+}
+
+// Returns the topic to which the grader writes only to move the broker's clock, or null.
+Json clock_topic_of(const Model& model) {
+  const auto jump = std::ranges::find_if(model.records, [&](const Record& record) {
+    return model.exchanges.at(record.frame - 1).fault.is(FaultAction::MoveClock);
+  });
+  return jump != model.records.end() ? Json(jump->topic) : Json();
 }
 
 void append_story(std::string& json, const Story& story) {
@@ -160,6 +170,7 @@ std::string run_document(const std::vector<evidence::Entry>& entries, const Verd
                      ",\n\"verdict\":" + (verdict != nullptr ? to_page_json(*verdict, words) : "null") +
  ",\n\"is_plain\":" + (is_plain ? "true" : "false") +
                      ",\n\"task_end_us\":" + json_line(task_end_of(model)) +
+                     ",\n\"clock_topic\":" + json_line(clock_topic_of(model)) +
                      ",\n\"pictures\":" + json_line(drawn) + ",\n\"entries\":[";
   printed.append_to(json);
   json += "],\"story\":";

@@ -6,7 +6,8 @@
 //   verdict  as `./lab replay --json` prints it; null without a lab. Each finding has the frames that
 //            it names; the first one decided it. to_page_json() says what it has in addition
 //   is_plain whether the picture leaves out groups and producer ids
-//   task_end_us  when the last program ended, or the error probe began; null: unknown
+//   task_end_us  when the error probe or the stop of a cluster's nodes began; null: neither did
+//   clock_topic  the topic whose records move the broker's clock; null: none did
 //   pictures data for the drawings next to the story: pictures/pictures.h
 //   entries  what the brokers recorded, in its order: run_entries.h says what each kind holds
 //   story    the clients, and the rows that tell the entries: story_builder.h

@@ -153,7 +153,7 @@ TEST_F(Pictures, WorkerKeepsItsTransactionsAcrossCrashesAndIds) {
   transact("other", "y", Transaction::End::Open);
   EXPECT_EQ(column("/0/items", "/type"), "transaction, fault, transaction, plain, transaction");
   EXPECT_EQ(column("/0/items", "/end/how"), "fenced, -, committed, -, committed");
-  EXPECT_EQ(column("/0/items", "/text"), "-, crashes before EndTxn, -, -, -");
+  EXPECT_EQ(column("/0/items", "/text"), "-, crashes before the end of its transaction, -, -, -");
   EXPECT_EQ(column("/0/items", "/records/0/also_at"), "-, -, -, -, 1");
   EXPECT_EQ(column("/1/items", "/end"), "-");
 }

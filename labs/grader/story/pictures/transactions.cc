@@ -19,6 +19,23 @@
 namespace kraftlab::pictures {
 namespace {
 
+// Names the step at which a program crashed by what its code did, such as "its write to mails".
+std::string words_of(const Crash& crash) {
+  const size_t space = std::min(crash.step.find(' '), crash.step.size());
+  const std::string request = crash.step.substr(0, space);
+  const std::string topic = crash.step.substr(space);
+  if (request == "EndTxn") {
+    return "the end of its transaction";
+  }
+  if (request == "Produce") {
+    return "its write to" + topic;
+  }
+  if (request == "TxnOffsetCommit") {
+    return "it sends its offset of" + topic;
+  }
+  return request == "OffsetCommit" ? "its commit for" + topic : crash.step;
+}
+
 class WorkerItems {
  public:
   explicit WorkerItems(const Model& model) : model_(model) {
@@ -131,9 +148,7 @@ class WorkerItems {
     for (Crash crash : model_.crashes) {
       // The crash is drawn when the response was ready, because a Fetch may wait for a long time.
       crash.arrived_us = std::max(crash.arrived_us, crash.handled_us);
-      // The label "EndTxn" needs no details, because the transaction's own item shows them.
-      const std::string step = crash.step.starts_with("EndTxn") ? "EndTxn" : crash.step;
-      add_fault(crash, (crash.is_after ? "crashes after " : "crashes before ") + step);
+      add_fault(crash, (crash.is_after ? "crashes after " : "crashes before ") + words_of(crash));
     }
     for (int i = 0; const Incarnation& one : model_.incarnations) {
       const bool has_crashed = std::ranges::count(model_.crashes, i++, &Crash::incarnation) > 0;
