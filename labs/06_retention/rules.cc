@@ -113,13 +113,14 @@ Finding old_visits_are_deleted(const Model& model) {
       const int written = days::day_of(model, visit.frame);
       const bool is_deleted = visit.offset < start;
       if (is_deleted != (day - written > 7)) {
+        const Message saw =
+            is_deleted ? msg("on day {}, visits starts at offset {}: records of day {} are deleted",
+                             day, start, written)
+                       : msg("on day {}, visits starts at offset {}: records of day {} still exist",
+                             day, start, written);
+        // Without a frame, the result's picture shows the last day.
         return fail_with(
-            {expected,
-             is_deleted
-                 ? msg("on day {}, visits starts at offset {}: records of day {} are deleted", day,
-                       start, written)
-                 : msg("on day {}, visits starts at offset {}: records of day {} still exist", day,
-                       start, written),
+            {expected, day == days::reading ? saw : msg("{} (frame {})", saw, visits.back().frame),
              settings_advice(model, "visits", retention_advice(model, is_deleted))},
             true);
       }
