@@ -60,6 +60,8 @@ export default class RunPlace {
       },
     });
     const { runs } = await get('/api/runs');
+    this.hasNoRuns = runs.length === 0;
+    this.app.redraw();
     if (runs.length > 0) await this.load(runs[0].id);
   }
 
@@ -111,7 +113,7 @@ export default class RunPlace {
   view() {
     const { player } = this;
     if (!player.run) {
-      return this.app.waiting(this.id === 'latest'
+      return this.app.waiting(this.id === 'latest' && this.hasNoRuns
         ? 'No graded run yet. This page opens the next one.' : 'Reading the recording …');
     }
     if (this.isBeginning) {
