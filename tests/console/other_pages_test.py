@@ -55,7 +55,7 @@ def test_consumer_group_shows_epochs_and_how_its_partitions_moved(console):
 
 def test_offset_of_an_empty_group_is_reset(console):
     console.answers["/api/groups/billing"] = GROUP | {"state": "Empty", "members": []}
-    console.answers["/api/groups/billing/offsets"] = {}
+    console.answers["/api/groups/billing/offsets"] = {"offsets": [{"topic": "orders", "partition": 0, "offset": 3}]}
     console.open("/groups/billing")
     console.page.get_by_label("New offset of orders 0").fill("3")
     with console.page.expect_response("**/offsets"):

@@ -35,6 +35,30 @@ def test_failed_run_opens_at_the_frame_that_decided_it(console):
     expect(page.get_by_text("enable.idempotence")).to_be_visible()
 
 
+def test_failed_run_stays_failed_whichever_rule_is_clicked(console):
+    page = open_run(console, retried_run("FAIL"))
+    page.get_by_role("button", name="✓ 08.1").click()
+    expect(page.get_by_role("heading", level=1)).to_contain_text("✕Failed, but this rule passed")
+    for _ in range(2):
+        page.keyboard.press("Home")
+        expect(here(page)).not_to_contain_text("stored again")
+        page.get_by_role("button", name="✕ 08.3").click()
+        expect(here(page)).to_contain_text("stored again")
+        expect(page.get_by_text("enable.idempotence")).to_be_visible()
+
+
+def test_labels_of_groups_at_the_same_offset_stand_side_by_side(console):
+    made = Recording()
+    made.produce(["one", "two", "three"])
+    for group, offset in [("billing", 1), ("packing", 3), ("audit", 1)]:
+        topics = [{"name": "payments", "partitions": [{"partition_index": 0, "committed_offset": offset, "error_code": 0}]}]
+        made.exchange("OffsetCommit", {"group_id": group, "topics": topics}, {"topics": topics}, group, answer="stored")
+    page = open_run(console, made.document())
+    expect(here(page)).to_be_visible()
+    page.keyboard.press("End")
+    expect(page.locator(".rail-drawing text:has(.flag)")).to_have_text(["B 1, D 1", "C 3"])
+
+
 @pytest.mark.parametrize(("key", "repeats"), [("north", 1), ("south", 0)])
 def test_the_same_value_is_a_repeat_only_under_the_same_key(console, key, repeats):
     made = Recording()

@@ -30,7 +30,7 @@ def test_the_json_view_does_not_round_a_long(page, node):
     text = r'{ "id": 9007199254740993, "note": "n1 \\\" 2" }'
     page.goto("/t/orders")
     page.get_by_role("button", name="Send a message").click()
-    expect(page.get_by_label("Schema of the value")).to_have_value("orders-value")
+    expect(page.get_by_label("Format of the value")).to_have_value("orders-value")
     page.locator("textarea[name=value]").fill(text)
     page.get_by_role("button", name="Send", exact=True).click()
     expect(page.locator(".content").last).to_contain_text("note")
@@ -45,7 +45,7 @@ def test_a_message_is_sent_as_json_found_and_leads_to_what_its_version_changed(p
     )
     page.goto("/t/orders")
     page.get_by_role("button", name="Send a message").click()
-    expect(page.get_by_label("Schema of the value")).to_have_value("orders-value")
+    expect(page.get_by_label("Format of the value")).to_have_value("orders-value")
     for text in ('{"idd": 7}', '{"id": 7}'):
         page.locator("textarea[name=value]").fill(text)
         page.get_by_role("button", name="Send", exact=True).click()

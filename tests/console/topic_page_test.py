@@ -23,7 +23,7 @@ def test_back_shows_the_same_messages_however_much_was_written(console):
     expect(row_of(page, 119)).to_contain_text("message 119")
     page.get_by_role("link", name="older").click()
     expect(row_of(page, 69)).to_be_visible()
-    expect(page).to_have_url(re.compile("/t/orders#0:20-70$"))
+    expect(page).to_have_url(re.compile("/t/orders#to=0:70$"))
     records += [(None, f"message {number}") for number in range(120, 160)]
     page.get_by_role("link", name="newer").click()
     expect(row_of(page, 119)).to_be_visible()
@@ -31,6 +31,12 @@ def test_back_shows_the_same_messages_however_much_was_written(console):
     page.go_back()
     expect(row_of(page, 69)).to_be_visible()
     expect(row_of(page, 70)).to_have_count(0)
+
+
+def test_a_link_with_a_range_of_offsets_shows_that_range(console):
+    Topic("orders", [[(None, f"message {number}") for number in range(120)]]).serve(console)
+    console.open("/t/orders#0:20-22")
+    expect(console.page.locator("td.wide")).to_have_text(["message 21", "message 20"])
 
 
 def test_offsets_of_a_compacted_topic_are_not_called_records(console):
@@ -179,4 +185,4 @@ def test_message_is_sent_with_null_as_a_choice_of_its_own(console):
     page.get_by_role("button", name="Send", exact=True).click()
     expect(page).to_have_url(re.compile("/t/orders/0/0$"))
     sent = next(body for method, _, body in console.asked if method == "POST")
-    assert '"key":null' in sent and '"value":"new"' in sent and '"headers":{"trace":"7"}' in sent
+    assert '"key":null' in sent and '"value":"new"' in sent and '"headers":[{"key":"trace","value":"7"}]' in sent

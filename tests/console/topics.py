@@ -33,8 +33,11 @@ class Topic:
         found, ranges, scanned = [], [], 0
         for index in wanted:
             records = self.partitions[index]
-            to = int(query.get("to", len(records)))
-            start = int(query.get("from", max(to - limit, 0)))
+            start, to = offset_in(query.get("from"), index), offset_in(query.get("to"), index)
+            if to is None:
+                to = len(records) if start is None else min(start + limit, len(records))
+            if start is None:
+                start = max(to - limit, 0)
             for offset in range(start, min(to, len(records))):
                 scanned += 1
                 record = self.record(index, offset)
@@ -50,6 +53,12 @@ class Topic:
                 "timestamp_ms": 1_790_000_000_000 + offset * 1000 + partition,
                 "key": preview(key), "value": preview(value), "headers": [], "producer_id": -1,
                 "transactional": False, "aborted": False} | (more[0] if more else {})
+
+
+def offset_in(text, partition):
+    """Reads "60", or "0:60,1:33"."""
+    parts = [part.rpartition(":") for part in text.split(",")] if text else []
+    return next((int(offset) for index, _, offset in parts if index in ("", str(partition))), None)
 
 
 def preview(content):
