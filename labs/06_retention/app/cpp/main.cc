@@ -65,8 +65,8 @@ void send_day(Writer& writer, const std::string& day) {
     std::string address;
     words >> event >> name >> std::ws;
     std::getline(words, address);
-    // TODO: three events: "moved NAME ADDRESS", "unknown NAME" and "left NAME". Which values do they
-    // need?
+    // TODO: three events: "moved NAME ADDRESS", "unknown NAME" and "left NAME".
+    // Which values do they need?
     writer.send("addresses", name, address);
   }
   std::ifstream visits = file_of("visits", day);
@@ -76,10 +76,11 @@ void send_day(Writer& writer, const std::string& day) {
 }
 
 void send_forecast(Writer& writer) {
-  // TODO: at which offset will visits start on day 9, and which offset will the next record of
-  // addresses get then?
-  writer.send("forecast", "visits", "0");
-  writer.send("forecast", "addresses", "0");
+  // TODO: calculate these two offsets.
+  const int64_t start = 0;  // the first offset of visits on day 9
+  const int64_t end = 0;    // the offset that the next record of addresses gets on day 9
+  writer.send("forecast", "visits", std::to_string(start));
+  writer.send("forecast", "addresses", std::to_string(end));
 }
 
 // The current address of each customer.
@@ -90,11 +91,11 @@ std::map<std::string, std::string> read_addresses() {
   auto consumer = create<RdKafka::KafkaConsumer>(*conf);
   std::unique_ptr<RdKafka::TopicPartition> begin(
       RdKafka::TopicPartition::create("addresses", 0, RdKafka::Topic::OFFSET_BEGINNING));
-  check(consumer->assign({begin.get()}));
+  check(consumer->assign({begin.get()}));  // reads this partition without joining a group
   std::map<std::string, std::string> book;
   while (true) {
     std::unique_ptr<RdKafka::Message> message(consumer->consume(1000));
-    if (message->err() == RdKafka::ERR__PARTITION_EOF) {
+    if (message->err() == RdKafka::ERR__PARTITION_EOF) {  // the end of the partition
       consumer->close();
       return book;
     }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"log"
 	"os"
+	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -45,10 +46,11 @@ func sendDay(send func(topic, key string, value []byte), day string) {
 }
 
 func sendForecast(send func(topic, key string, value []byte)) {
-	// TODO: at which offset will visits start on day 9, and which offset will the next record of addresses
-	// get then?
-	send("forecast", "visits", []byte("0"))
-	send("forecast", "addresses", []byte("0"))
+	// TODO: calculate these two offsets.
+	start := 0 // the first offset of visits on day 9
+	end := 0   // the offset that the next record of addresses gets on day 9
+	send("forecast", "visits", []byte(strconv.Itoa(start)))
+	send("forecast", "addresses", []byte(strconv.Itoa(end)))
 }
 
 // readAddresses returns the current address of each customer.

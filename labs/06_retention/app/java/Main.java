@@ -53,8 +53,8 @@ void createTopics() throws Exception {
 void sendDay(Producer<String, String> producer) throws IOException {
   for (String line : linesOf("addresses", DAY)) {
     String[] words = line.split(" ", 3);
-    // TODO: three events: "moved NAME ADDRESS", "unknown NAME" and "left NAME". Which values do
-    //   they need?
+    // TODO: three events: "moved NAME ADDRESS", "unknown NAME" and "left NAME".
+    //   Which values do they need?
     String address = words.length > 2 ? words[2] : "";
     producer.send(new ProducerRecord<>("addresses", words[1], address), this::stopOnError);
   }
@@ -64,10 +64,9 @@ void sendDay(Producer<String, String> producer) throws IOException {
 }
 
 void sendForecast(Producer<String, String> producer) throws IOException {
-  // TODO: at which offset will visits start on day 9? Which offset will the next record of
-  //   addresses get then?
-  int start = 0;
-  int end = 0;
+  // TODO: calculate these two offsets.
+  int start = 0; // the first offset of visits on day 9
+  int end = 0; // the offset that the next record of addresses gets on day 9
   producer.send(
       new ProducerRecord<>("forecast", "visits", Integer.toString(start)), this::stopOnError);
   producer.send(
@@ -79,7 +78,7 @@ Map<String, String> readAddresses() {
   var book = new HashMap<String, String>();
   var addresses = new TopicPartition("addresses", 0);
   try (var consumer = newConsumer()) {
-    consumer.assign(List.of(addresses));
+    consumer.assign(List.of(addresses)); // reads this partition without joining a group
     long end = consumer.endOffsets(List.of(addresses)).get(addresses);
     while (consumer.position(addresses) < end) {
       for (var record : consumer.poll(Duration.ofSeconds(1))) {

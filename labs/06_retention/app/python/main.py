@@ -31,8 +31,7 @@ def create_topics():
 def send_day(producer):
     for line in lines_of("addresses", DAY):
         event, name, *address = line.split(" ", 2)
-        # TODO: three events: "moved NAME ADDRESS", "unknown NAME" and "left NAME". Which values do they
-        # need?
+        # TODO: three events: "moved NAME ADDRESS", "unknown NAME" and "left NAME". Which values do they need?
         producer.produce("addresses", "".join(address), key=name)
         while len(producer) >= 10_000:  # the queue is limited
             producer.poll(0.1)
@@ -43,23 +42,24 @@ def send_day(producer):
 
 
 def send_forecast(producer):
-    # TODO: at which offset will visits start on day 9, and which offset will the next record of addresses
-    # get then?
-    producer.produce("forecast", "0", key="visits")
-    producer.produce("forecast", "0", key="addresses")
+    # TODO: calculate these two offsets.
+    start = 0  # the first offset of visits on day 9
+    end = 0  # the offset that the next record of addresses gets on day 9
+    producer.produce("forecast", str(start), key="visits")
+    producer.produce("forecast", str(end), key="addresses")
 
 
 def read_addresses():
     """The current address of each customer."""
     consumer = Consumer({"bootstrap.servers": BOOTSTRAP, "group.id": "book",
                          "auto.offset.reset": "earliest", "enable.partition.eof": True})
-    consumer.assign([TopicPartition("addresses", 0)])
+    consumer.assign([TopicPartition("addresses", 0)])  # reads this partition without joining a group
     book = {}
     while True:
         message = consumer.poll(1)
         if message is None:
             continue
-        if message.error() and message.error().code() == KafkaError._PARTITION_EOF:
+        if message.error() and message.error().code() == KafkaError._PARTITION_EOF:  # the end of the partition
             consumer.close()
             return book
         if message.error():
