@@ -7,8 +7,10 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"log"
 	"os"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -25,9 +27,15 @@ func main() {
 	ctx := context.Background()
 	client, err := kgo.NewClient(kgo.SeedBrokers(os.Getenv("BOOTSTRAP")),
 		kgo.AllowAutoTopicCreation(),
+		kgo.MetadataMinAge(250*time.Millisecond),
 		kgo.MaxVersions(nil)) // by default, franz-go refuses to send DescribeQuorum
 	check(err)
 	defer client.Close()
+
+	leader := "1"
+	// TODO 3: ask which controller leads, and put its id into leader.
+
+	// TODO 4: limit each request to about five seconds, and go on after its error.
 
 	topic := kmsg.NewCreateTopicsRequestTopic()
 	topic.Topic = os.Getenv("TOPIC")
@@ -39,8 +47,6 @@ func main() {
 	check(err)
 	check(kerr.ErrorForCode(response.Topics[0].ErrorCode))
 
-	// TODO: which controller leads? kmsg.NewPtrDescribeQuorumRequest() asks for it, for the topic
-	// __cluster_metadata and its partition 0.
-	report := &kgo.Record{Topic: "events", Value: []byte(os.Getenv("STEP") + " leader=1")}
+	report := &kgo.Record{Topic: "events", Value: fmt.Appendf(nil, "%s leader=%s", os.Getenv("STEP"), leader)}
 	check(client.ProduceSync(ctx, report).FirstErr())
 }

@@ -31,8 +31,12 @@ KafkaProducer<String, String> newProducer() {
 void main() throws Exception {
   var topic = new NewTopic(System.getenv("TOPIC"), 1, (short) 1);
   var settings = settings();
-  String leader = "1"; // TODO: which controller leads? The admin client can ask.
+  String leader = "1";
   try (var admin = Admin.create(settings)) {
+    // TODO 3: ask which controller leads, and put its id into leader.
+
+    // TODO 4: limit each request to about five seconds, and go on after its error.
+
     admin.createTopics(List.of(topic)).all().get();
   }
   try (var producer = newProducer()) {

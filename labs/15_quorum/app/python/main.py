@@ -4,6 +4,7 @@ and healed. Each step has three things to do:
   2. try to create the topic $TOPIC
   3. report it: one record "$STEP leader=N" (or leader=none) to the topic events"""
 import os
+import subprocess
 
 from confluent_kafka import KafkaException, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
@@ -18,8 +19,12 @@ def stop_on_error(error, _message):
 bootstrap, step, topic = (os.environ[name] for name in ("BOOTSTRAP", "STEP", "TOPIC"))
 
 admin = AdminClient({"bootstrap.servers": bootstrap})
+leader = "1"
+# TODO 3: ask which controller leads, and put its id into leader.
+
+# TODO 4: limit each request to about five seconds, and go on after its error.
+
 admin.create_topics([NewTopic(topic, 1, 1)])[topic].result()
 producer = Producer({"bootstrap.servers": bootstrap, "on_delivery": stop_on_error})
-# TODO: which controller leads? The client library cannot ask that; kafka-metadata-quorum.sh can.
-producer.produce("events", f"{step} leader=1")
+producer.produce("events", f"{step} leader={leader}")
 producer.flush()
