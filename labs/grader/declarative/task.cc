@@ -286,7 +286,8 @@ std::string canonical_json(const std::string& text) {
 Task parse_task(const std::string& file, const std::string& text) {
   const Field lab{parse_json(text), file};
   lab.allow_keys({"id", "name", "title", "goal", "proved", "first_step", "notice", "time_limit_s",
-                  "starter", "hides", "needs", "rules", "solutions", "task", "stages"});
+                  "starter", "prefers_starter", "hides", "needs", "rules", "solutions", "task",
+                  "stages"});
   const Field table = lab["task"];
   table.allow_keys({"version", "brokers", "instances", "idle_limit_s", "guarantee", "ordering",
                     "inputs", "outputs", "tables"});

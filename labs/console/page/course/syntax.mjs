@@ -15,6 +15,7 @@ const modes = {
   java: 'text/x-java',
   go: 'go',
   sh: 'shell',
+  bash: 'shell',
   run: 'shell',
   yml: 'yaml',
   yaml: 'yaml',
