@@ -7,7 +7,10 @@ import functools
 import itertools
 import os
 import re
+import shutil
+import socket
 import subprocess
+import textwrap
 import time
 
 import pytest
@@ -16,7 +19,7 @@ from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic
 
 from support import nodes, snippet_programs
 from support.clusters import wait_until
-from support.grading import LABS, skip_without
+from support.grading import LABS, grade, kraftlab, skip_without
 from support.postgres import Postgres
 from support.registry import Registry
 from support.snippets import EXAMPLES, FENCED, FRAGMENTS, examples_in, fragments_in, steps_in, without_gaps
@@ -214,7 +217,48 @@ def waits_for_the_record(trial):
 
 def configures_photos(trial):
     trial.run()
-    assert trial.setting("photos", "max.message.bytes") == "5000000"
+    assert trial.setting("photos", "segment.ms") == "3600000"
+
+
+def starts_the_broker(pattern, shown):
+    """The example takes the place of `pattern` in the starter's compose file."""
+
+    def check(trial):
+        solution = shutil.copytree(trial.example.folder / "app/python", trial.folder / "solution")
+        starter = (solution / "compose.yml").read_text()
+        compose, count = re.subn(pattern, textwrap.indent(trial.example.code, " " * 6), starter)
+        (solution / "compose.yml").write_text(compose)
+        _, verdict = grade(trial.folder, "03", solution)
+        assert (count, verdict["findings"][0]["outcome"]) == (1, "PASS"), verdict
+        assert shown in kraftlab(trial.folder, "replay", verdict["run"]).stdout
+
+    return check
+
+
+def goes_on_without_a_response(trial):
+    assert "no response" not in trial.run()
+    if trial.example.language != "java":  # there, the step's text adds the limit to the settings
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            trial.variables["BOOTSTRAP"] = f"127.0.0.1:{silent.getsockname()[1]}"
+            assert "no response" in trial.run()
+
+
+def polls_until(waiting, done):
+    """The loop ends at once on a healthy broker. A stand-in for the tools shows what else it does."""
+
+    def check(trial):
+        trial.create_weather()
+        trial.run()
+        trial.variables["PATH"] = f"{trial.folder}:{os.environ['PATH']}"
+        for last, status in ((f"echo '{done}'", 0), ("exit 3", 3)):
+            calls = trial.folder / f"calls-{status}"
+            for name in ("kafka-topics.sh", "kafka-reassign-partitions.sh"):
+                script = f"echo >>{calls}\nif [ $(wc -l <{calls}) -lt 3 ]; then echo '{waiting}'; else {last}; fi\n"
+                (trial.folder / name).write_text(f"#!/bin/sh\n{script}")
+                (trial.folder / name).chmod(0o755)
+            assert (trial.attempt().returncode, calls.read_text()) == (status, "\n" * 3)
+
+    return check
 
 
 def changes_the_retention(trial):
@@ -269,6 +313,8 @@ CHECKS = {
     "02-step1": writes,
     "02-step2": reads_to_the_end,
     "02-step4": commits,
+    "03-step2": starts_the_broker(r"(?<=reach\.\n)(?:.*\n){3}", "listens on VPN://:9095"),
+    "03-step3": starts_the_broker(r"(?<=outside\.properties\.\n)\n", "8000"),
     "04-step1": functools.partial(writes, key=b"Oslo"),
     "04-step2": functools.partial(writes, key=b"Oslo"),
     "04-step3": prints("offset 0 of 2"),
@@ -277,6 +323,8 @@ CHECKS = {
     "12-step2": functools.partial(writes, given="id"),
     "12-step3": commits_in_a_transaction,
     "14-step2": changes_the_retention,
+    "15-step3": prints(r"the epoch is \d+"),
+    "15-step4": goes_on_without_a_response,
     "16-step3": reads_rows,
     "19-step2": only_configures_a_client,
     "20-step2": only_configures_a_client,
@@ -289,6 +337,8 @@ CHECKS = {
     "23-step1": prints(str(WRITTEN_MS)),
     "23-step2": prints("3600000 300000"),
     "23-step4": commits_in_a_transaction,
+    "25-step2": polls_until("weather-0: replicas: 1,2. adding: 2.", "No partition reassignments found."),
+    "25-step3": polls_until("Topic: weather Partition: 0 Leader: none", ""),
     "30-step1": prints_exactly(r"\w+ is new", ["Oslo is new", "Rome is new"]),
     "30-step2": prints_exactly(r"frost -?\d", ["frost -3", "frost -1"]),
     "30-step3": leaves_its_group_at_sigterm,

@@ -54,6 +54,15 @@ def test_a_lab_without_the_language_says_so_and_changes_no_choice(tmp_path):
     assert starter_in(tmp_path, "04") == "cpp"
 
 
+def test_lab_15_begins_in_the_shell_unless_the_learner_names_a_language(tmp_path):
+    run(tmp_path, "start", "02", "--in", "python")
+    run(tmp_path, "start", "15")
+    run(tmp_path, "start", "04")
+    assert (starter_in(tmp_path, "15"), starter_in(tmp_path, "04")) == ("sh", "python")
+    run(tmp_path / "other", "start", "15", "--in", "python")
+    assert starter_in(tmp_path / "other", "15") == "python"
+
+
 def test_a_variant_stands_for_its_language(tmp_path):
     run(tmp_path, "start", "04", "--in", "cpp")
     run(tmp_path, "start", "02", "--in", "notebook")

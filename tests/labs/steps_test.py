@@ -74,6 +74,29 @@ def test_progress_of_release_0_6_keeps_its_steps(lab, rows, done, tmp_path):
     assert page_of(tmp_path, lab)["steps_done"] == done
 
 
+@pytest.mark.parametrize(
+    "lab, stored, has_passed, states",
+    [
+        ("03", "done todo", False, "done todo todo"),
+        ("03", "done done", True, "done done done"),
+        ("03", "done broken", True, "done broken todo"),
+        ("15", "done done todo", False, "done done todo todo"),
+        ("15", "done done done", True, "done done done done"),
+    ],
+)
+def test_progress_of_release_0_10_fits_a_last_step_that_was_split(lab, stored, has_passed, states, tmp_path):
+    passed = f"passed\t{lab}\t2026-01-01T00:00:00Z\trun\n" if has_passed else ""
+    (tmp_path / "progress.tsv").write_text(f"{passed}steps\t{lab}\t{stored}\n")
+    assert [step["state"] for step in page_of(tmp_path, lab)["checklist"]] == states.split()
+
+
+def test_an_answer_of_release_0_10_moves_with_its_question(tmp_path):
+    rows = "passed\t03\t2026-01-01T00:00:00Z\trun\nsteps\t03\tdone done\nanswer\t03\tother-laptop\tbind\n"
+    (tmp_path / "progress.tsv").write_text(rows)
+    [answered] = [one for one in page_of(tmp_path, "03")["questions"] if one["chosen"] is not None]
+    assert (answered["id"], answered["step"], answered["chosen"]) == ("other-laptop", 3, 1)
+
+
 def test_the_current_step_has_its_hints_and_its_line_whichever_rule_failed(tmp_path):
     kraftlab(tmp_path, "start", "13", "--in", "python")
     (tmp_path / "progress.tsv").write_text("steps\t13\tdone done done todo\nfailed\t13\t13.6\n")

@@ -43,6 +43,20 @@ def sh(_snippets, _folder):
     return lambda example: ["sh", "-ec", example.code]
 
 
+def bash(_snippets, _folder):
+    def command(example):
+        starter = (example.folder / "app/sh/run").read_text()
+        functions = re.findall(r"(?m)^\w+\(\) {.*\n", starter)
+        return ["bash", "-c", "".join([*functions, "staying=1\n", example.code])]
+
+    return command
+
+
+def yaml(_snippets, _folder):
+    """A part of a compose file is no program, so its check has it graded."""
+    return lambda _example: None
+
+
 PYTHON_GIVEN = """
 import os, subprocess, time
 from confluent_kafka import *
@@ -133,7 +147,6 @@ CPP_PARAMETERS = {
     "02": "RdKafka::Message* message, bool at_end",
     "04": "RdKafka::Message& message",
     "05": "z_stream stream",
-    "06": "Writer& writer, std::string name, RdKafka::Message* message, std::map<std::string, std::string> book",
     "07": "RdKafka::DeliveryReportCb& reports",
     "11": "Worker& worker, RdKafka::Message* message, bool at_least_once",
     "12": "RdKafka::Conf* consumer, RdKafka::Message& message",
@@ -183,6 +196,7 @@ func main() {
         own = append(own, kgo.ConsumerGroup(os.Getenv("READERS")),
             kgo.ConsumeTopics("weather"), kgo.DisableAutoCommit())
     }
+    if strings.HasPrefix(os.Args[1], "15-") { own = append(own, kgo.MaxVersions(nil)) }
     client, err := kgo.NewClient(own...)
     if err != nil { panic(err) }
     record := &kgo.Record{Topic: "weather", Value: []byte("sunny")}
@@ -208,15 +222,15 @@ GO_PACKAGES = [
         "syscall",
         "time",
     ),
-    *(f"github.com/twmb/franz-go/pkg/{name}" for name in ("kgo", "kmsg", "sasl/scram")),
+    *(f"github.com/twmb/franz-go/pkg/{name}" for name in ("kerr", "kgo", "kmsg", "sasl/scram")),
 ]
 GO_PARAMETERS = {
     "01": "names []string, request *kmsg.CreateTopicsRequest",
     "02": "atEnd bool, partition kgo.FetchTopicPartition",
     "05": "batch []byte",
-    "06": "words []string, book map[string]string, send func(string, string, []byte)",
     "11": "atLeastOnce bool, act, commit func(*kgo.Record)",
     "12": "worker string, output *kgo.Record",
+    "15": "leader string, quorum kmsg.DescribeQuorumResponseTopicPartition",
     "17": "totals map[string]int",
     "19": "order *kgo.Record",
     "30": "unpaid []*Order",
@@ -302,7 +316,7 @@ JAVA_PARAMETERS = {
     "02": "boolean atEnd, TopicPartition payments",
     "04": "String customer, String[] fields",
     "05": "byte[] body",
-    "06": "NewTopic visits, NewTopic addresses, String[] words, String address, Map<String, String> book",
+    "06": "NewTopic visits, NewTopic addresses",
     "07": "ProducerRecord<String, String> record",
     "11": "boolean atLeastOnce",
     "12": "Map<TopicPartition, OffsetAndMetadata> next",
