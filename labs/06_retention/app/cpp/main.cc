@@ -76,7 +76,7 @@ void send_day(Writer& writer, const std::string& day) {
 }
 
 void send_forecast(Writer& writer) {
-  // TODO: calculate these two offsets.
+  // TODO 4: calculate these two offsets.
   const int64_t start = 0;  // the first offset of visits on day 9
   const int64_t end = 0;    // the offset that the next record of addresses gets on day 9
   writer.send("forecast", "visits", std::to_string(start));
@@ -103,7 +103,7 @@ std::map<std::string, std::string> read_addresses() {
       continue;
     }
     check(message->err());
-    // TODO: what does this record say about its customer?
+    // TODO 5: what does this record say about its customer?
   }
 }
 

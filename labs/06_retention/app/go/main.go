@@ -46,7 +46,7 @@ func sendDay(send func(topic, key string, value []byte), day string) {
 }
 
 func sendForecast(send func(topic, key string, value []byte)) {
-	// TODO: calculate these two offsets.
+	// TODO 4: calculate these two offsets.
 	start := 0 // the first offset of visits on day 9
 	end := 0   // the offset that the next record of addresses gets on day 9
 	send("forecast", "visits", []byte(strconv.Itoa(start)))
@@ -65,7 +65,7 @@ func readAddresses(ctx context.Context) map[string][]byte {
 		fetches.EachPartition(func(partition kgo.FetchTopicPartition) {
 			end = partition.HighWatermark
 			for _, record := range partition.Records {
-				// TODO: what does this record say about its customer?
+				// TODO 5: what does this record say about its customer?
 				next = record.Offset + 1
 			}
 		})

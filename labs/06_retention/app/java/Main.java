@@ -42,7 +42,7 @@ List<String> linesOf(String topic, int day) throws IOException {
 }
 
 void createTopics() throws Exception {
-  // TODO: which settings does each topic need? Add them with .configs(Map.of("name", "value")).
+  // TODO 2, TODO 3: which settings does each topic need? Add them with .configs(Map.of("name", "value")).
   var visits = new NewTopic("visits", 1, (short) 1);
   var addresses = new NewTopic("addresses", 1, (short) 1);
   try (var admin = Admin.create(settings())) {
@@ -64,7 +64,7 @@ void sendDay(Producer<String, String> producer) throws IOException {
 }
 
 void sendForecast(Producer<String, String> producer) throws IOException {
-  // TODO: calculate these two offsets.
+  // TODO 4: calculate these two offsets.
   int start = 0; // the first offset of visits on day 9
   int end = 0; // the offset that the next record of addresses gets on day 9
   producer.send(
@@ -82,7 +82,7 @@ Map<String, String> readAddresses() {
     long end = consumer.endOffsets(List.of(addresses)).get(addresses);
     while (consumer.position(addresses) < end) {
       for (var record : consumer.poll(Duration.ofSeconds(1))) {
-        // TODO: what does this record say about its customer?
+        // TODO 5: what does this record say about its customer?
       }
     }
   }

@@ -22,7 +22,7 @@ def lines_of(topic, day):
 
 def create_topics():
     admin = AdminClient({"bootstrap.servers": BOOTSTRAP})
-    # TODO: which settings does each topic need? NewTopic takes them as config={"name": "value"}.
+    # TODO 2, TODO 3: which settings does each topic need? NewTopic takes them as config={"name": "value"}.
     created = admin.create_topics([NewTopic("visits", 1, 1), NewTopic("addresses", 1, 1)])
     for topic in created.values():
         topic.result()
@@ -42,7 +42,7 @@ def send_day(producer):
 
 
 def send_forecast(producer):
-    # TODO: calculate these two offsets.
+    # TODO 4: calculate these two offsets.
     start = 0  # the first offset of visits on day 9
     end = 0  # the offset that the next record of addresses gets on day 9
     producer.produce("forecast", str(start), key="visits")
@@ -64,7 +64,7 @@ def read_addresses():
             return book
         if message.error():
             raise KafkaException(message.error())
-        # TODO: what does this record say about its customer?
+        # TODO 5: what does this record say about its customer?
 
 
 if DAY == "1":
