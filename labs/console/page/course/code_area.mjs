@@ -1,5 +1,5 @@
 // Where a file's text is typed: CodeMirror, or a plain text area without its package.
-import { indentedPaste } from './paste.mjs';
+import { placedPaste } from './paste.mjs';
 import { codeMirror, modeOf } from './syntax.mjs';
 
 /**
@@ -10,9 +10,11 @@ import { codeMirror, modeOf } from './syntax.mjs';
  * @property {(file: WorkFile, handlers: Handlers) => void} show
  * @property {(line: number, error?: string) => void} mark Marks a line until the text changes.
  * @property {() => void} unmark
+ * @property {() => void} focus
  */
 
-const lines_above_mark = 8;
+const share_above_mark = 1 / 3; // The part of the editor's height that is above a marked line.
+const cursor_margin_px = 24;
 
 // Both kinds of editor use \n between lines. A file from Windows gets its \r\n back in put().
 /** @type {(text: string) => string} */
@@ -36,9 +38,13 @@ function plainArea() {
   element.onpaste = (event) => {
     const { value, selectionStart, selectionEnd } = element;
     const text = typed(event.clipboardData?.getData('text/plain') ?? '');
-    const indented = indentedPaste(text, value.slice(0, selectionStart), value.slice(selectionEnd));
+    const [before, after] = [value.slice(0, selectionStart), value.slice(selectionEnd)];
+    const paste = placedPaste(text, before, after, selectionStart < selectionEnd);
+    if (paste.text === text) return;
+    event.preventDefault();
+    element.setSelectionRange(selectionStart - paste.back, selectionEnd + paste.ahead);
     // Unlike setRangeText, execCommand keeps the undo history.
-    if (indented !== text && document.execCommand('insertText', false, indented)) event.preventDefault();
+    document.execCommand('insertText', false, paste.text);
   };
   return {
     element,
@@ -55,10 +61,12 @@ function plainArea() {
       const lines = element.value.split('\n');
       const end = lines.slice(0, line).join('\n').length;
       element.setSelectionRange(end - (lines[line - 1]?.length ?? 0), end);
-      element.scrollTop = (line - 1 - lines_above_mark) * parseFloat(getComputedStyle(element).lineHeight);
+      const top = (line - 1) * parseFloat(getComputedStyle(element).lineHeight);
+      element.scrollTop = top - element.clientHeight * share_above_mark;
       if (error) element.focus();
     },
     unmark() {},
+    focus: () => element.focus(),
   };
 }
 
@@ -73,6 +81,7 @@ class MirrorArea {
   /** @type {{ file: WorkFile, handlers: Handlers } | undefined} */
   shown;
   unmark = () => {};
+  height = 0; // The editor's height before its latest change of size.
 
   /** @param {any} library */
   constructor(library) {
@@ -117,7 +126,10 @@ class MirrorArea {
       const { from, to, text } = change;
       const before = this.editor.getRange({ line: 0, ch: 0 }, from);
       const after = this.editor.getRange(to, { line: this.editor.lineCount(), ch: 0 });
-      change.update(from, to, indentedPaste(text.join('\n'), before, after).split('\n'));
+      const [start, end] = [from, to].map((position) => this.editor.indexFromPos(position));
+      const paste = placedPaste(text.join('\n'), before, after, start < end);
+      const range = [start - paste.back, end + paste.ahead].map((index) => this.editor.posFromIndex(index));
+      change.update(...range, paste.text.split('\n'));
     });
     this.editor.on('change', (/** @type {unknown} */ _, /** @type {{ origin: string }} */ { origin }) => {
       this.unmark();
@@ -125,7 +137,21 @@ class MirrorArea {
       put(this.shown.file, this.editor.getValue());
       this.shown.handlers.changed();
     });
-    new ResizeObserver(() => this.editor.refresh()).observe(this.element);
+    new ResizeObserver(() => this.resized()).observe(this.element);
+  }
+
+  // A result takes room from the editor. The cursor's line stays in view if it was in view.
+  resized() {
+    const { editor } = this;
+    const above = editor.cursorCoords(null, 'local').top - editor.getScrollInfo().top;
+    const wasInView = above >= 0 && above < this.height;
+    editor.refresh();
+    if (wasInView) editor.scrollIntoView(null, cursor_margin_px);
+    this.height = this.element.clientHeight;
+  }
+
+  focus() {
+    this.editor.focus();
   }
 
   /** @type {CodeArea['show']} */
@@ -163,7 +189,8 @@ class MirrorArea {
     const widget = error && this.editor.addLineWidget(at, words);
     this.editor.setCursor(at, 0);
     this.editor.refresh();
-    this.editor.scrollTo(0, this.editor.heightAtLine(Math.max(at - lines_above_mark, 0), 'local'));
+    this.height = this.element.clientHeight;
+    this.editor.scrollTo(0, this.editor.heightAtLine(at, 'local') - this.height * share_above_mark);
     this.unmark = () => {
       this.unmark = () => {};
       this.editor.removeLineClass(handle, 'background');
