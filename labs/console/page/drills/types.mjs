@@ -28,7 +28,9 @@
  * @property {string} title
  * @property {string} ticket
  * @property {string} task
+ * @property {string} complaint
  * @property {string[]} rules
+ * @property {string[]} folded_rules
  * @property {boolean} ends_course
  * @property {string} folder
  * @property {string[]} metrics

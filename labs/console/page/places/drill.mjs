@@ -1,17 +1,25 @@
 // One drill. /drill/NAME offers to start that drill, and shows it while it runs. /drill shows the drill that
 // runs, or offers a random one. With ?seed=N, a start repeats an earlier drill exactly.
 import { path } from '../api.mjs';
-import { loadPath, onwardFrom } from '../course/path.mjs';
+import { loadPath, nextStep, onwardFrom, wayTo } from '../course/path.mjs';
 import { DrillState, read } from '../drills/drill_state.mjs';
+import { nextLook, toolsView } from '../drills/looking.mjs';
 import { checkView, hintsView, reviewView } from '../drills/outcome.mjs';
 import { Services } from '../drills/services.mjs';
 import { shopView } from '../drills/shop.mjs';
 import { effortOf, inline, method_note } from '../drills/text.mjs';
 import { shownLanguage, t, withCode } from '../labels.mjs';
-import { copyable } from '../parts/copyable.mjs';
 import { h } from '../view.mjs';
 
 /** @typedef {import('../drills/types.mjs').Status} Status */
+
+/** @type {(rules: string[]) => unknown} */
+const rulesView = (rules) =>
+  h(
+    'ul',
+    { class: 'drill-rules' },
+    rules.map((rule) => h('li', null, inline(rule))),
+  );
 
 export default class DrillPlace {
   /** @type {import('../drills/types.mjs').List | undefined} */
@@ -170,18 +178,21 @@ export default class DrillPlace {
 
   /** @param {Status} status */
   runningView(status) {
-    const { title, ticket, task, rules, hints, last_check: check } = status;
+    const { title, ticket, task, rules, folded_rules: folded = [], hints, last_check: check } = status;
     const isChecking = this.state.busy.has('check');
     const brief = [
       h('p', { class: 'soft' }, t('You are on call')),
       h('h1', null, title),
       h('blockquote', null, inline(ticket)),
       h('p', null, h('b', null, t('Your task:')), ' ', inline(task)),
-      h(
-        'ul',
-        { class: 'drill-rules' },
-        rules.map((rule) => h('li', null, inline(rule))),
-      ),
+      rulesView(rules.filter((rule) => !folded.includes(rule))),
+      folded.length > 0 &&
+        h(
+          'details',
+          { class: 'drill-folded' },
+          h('summary', null, t('Leave the other topics and the speed limits as they are')),
+          rulesView(folded),
+        ),
       h(
         'div',
         { 'aria-live': 'polite' },
@@ -208,21 +219,36 @@ export default class DrillPlace {
     );
   }
 
+  // The blue button after a pass. It ends the drill first, because the next step needs the learner's own brokers.
+  /** @param {string} name */
+  onwardButton(name) {
+    if (!this.state.canSwitch) return onwardFrom(`drill-${name}`);
+    const { address, words } = wayTo(nextStep());
+    const onclick = async (/** @type {Event} */ event) => {
+      event.preventDefault();
+      if (await this.state.execute(['end'])) await this.app.go(address);
+    };
+    return h('a', { key: 'onward', class: 'plain strong', href: address, onclick }, words);
+  }
+
   /** @param {Status} status */
-  actions({ name, hints, hints_total: total, last_check: check, review_open: isReviewOpen }) {
+  actions(status) {
+    const { name, hints, hints_total: total, last_check: check, review_open: isReviewOpen } = status;
     const verdict = check?.verdict;
     if (verdict === 'passed') {
       const toList = h('a', { key: 'list', class: 'plain', href: '/drills' }, t('All drills'));
-      return [onwardFrom(`drill-${name}`), toList, this.button(t('End the drill'), 'end')];
+      return [this.onwardButton(name), toList, this.button(t('End the drill'), 'end')];
     }
     const isHarmed = verdict === 'harmed';
+    const look = nextLook(status, this.services);
     const askForReview = () => {
       this.hasAskedForReview = true;
       this.state.refresh.now();
     };
     return [
       isHarmed && this.button(t('Start the drill again'), 'start', { look: 'plain strong', body: { again: true } }),
-      this.button(check ? t('Check again') : t('Check'), 'check', { look: isHarmed ? 'plain' : 'plain strong' }),
+      look,
+      this.button(check ? t('Check again') : t('Check'), 'check', { look: isHarmed || look ? 'plain' : 'plain strong' }),
       hints.length < total && this.button(t('Show hint {} of {}', hints.length + 1, total), 'hint'),
       isHarmed &&
         !this.review &&
@@ -238,37 +264,4 @@ export default class DrillPlace {
       }),
     ];
   }
-}
-
-/** @type {(status: Status) => unknown} */
-function toolsView({ commands, folder, metrics }) {
-  const links = [
-    ['/cluster', t('Cluster')],
-    ['/t', t('Topics')],
-    ['/groups', t('Groups')],
-    [method_note, t('How to find a cause')],
-  ];
-  return h(
-    'section',
-    { key: 'tools', class: 'drill-tools' },
-    h('h2', null, t('Where to look')),
-    h(
-      'p',
-      { class: 'drill-actions' },
-      links.map(([href, title]) => h('a', { href }, title)),
-    ),
-    h('p', { class: 'soft' }, t("In a terminal, Kafka's own tools work, too:")),
-    copyable(commands.join('\n')),
-    h(
-      'p',
-      { class: 'soft' },
-      withCode(t('Each node has its `server.properties` and its `server.log` in a directory under `{}`.', folder)),
-    ),
-    h(
-      'p',
-      { class: 'soft' },
-      t('The nodes serve their metrics here:'),
-      metrics.map((address) => [' ', h('code', null, address)]),
-    ),
-  );
 }
