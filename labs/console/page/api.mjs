@@ -49,8 +49,8 @@ export async function download(path, name) {
   URL.revokeObjectURL(href);
 }
 
-export const send = (method, path, body) =>
-  ask(path, { method, headers: { 'Content-Type': 'application/json' },
+export const send = (method, path, body, options = {}) =>
+  ask(path, { ...options, method, headers: { 'Content-Type': 'application/json' },
               body: method === 'POST' ? JSON.stringify(body ?? {}) : undefined }).then(json);
 
 export const upload = (path, file) =>

@@ -1,5 +1,6 @@
-// Editor: the learner's files beside a lab's text.
+// Editor: the learner's files beside a lab's text. It saves them by itself.
 import { t, withCode } from '../labels.mjs';
+import { menu } from '../parts/menu.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 import { codeArea } from './code_area.mjs';
@@ -10,7 +11,7 @@ import { isUnsaved, Workspace } from './workspace.mjs';
  * @typedef {import('./types.mjs').SourceLine} SourceLine
  */
 
-const look_ms = 1500; // How often the editor checks for files that another editor has saved.
+const look_ms = 1500; // How often the editor saves, and checks for files that another editor has saved.
 
 // Returns a file's label: its name without folders, unless another file has the same name.
 /** @type {(file: WorkFile, files: WorkFile[]) => string} */
@@ -25,21 +26,28 @@ export class Editor {
   /** @type {SourceLine | null} The line that the next redraw marks. */
   target = null;
   hasTyped = false; // Whether the learner has typed since the result arrived or was clicked.
+  unlisted = ''; // The name of a file that the learner has just made, and that the editor does not list.
 
   /**
    * @param {import('./types.mjs').App} app
    * @param {string} lab
    * @param {() => void} grade
+   * @param {() => boolean} isInUse Whether the grader runs the files, or grades each save. A restarted
+   *   program would then get a half-typed line, so the editor does not save by itself.
    */
-  constructor(app, lab, grade) {
+  constructor(app, lab, grade, isInUse) {
     this.app = app;
+    this.isInUse = isInUse;
     this.workspace = Workspace.of(lab);
     const changed = () => {
       this.hasTyped = true;
+      this.unlisted = '';
       app.redraw();
     };
     this.handlers = { changed, save: () => this.save(), grade };
-    this.refresh = new Refresh(app, () => this.workspace.read().then(app.redraw), look_ms);
+    this.refresh = new Refresh(app, () => this.synchronize(), look_ms);
+    // A hidden page does not refresh, and the learner may have gone to a terminal to grade.
+    document.addEventListener('visibilitychange', this.saveAside);
     this.ready = Promise.all([
       this.refresh.now(),
       codeArea().then((area) => {
@@ -48,7 +56,22 @@ export class Editor {
     ]);
   }
 
+  async autosave() {
+    if (!this.isInUse() && !this.workspace.lacksToken) await this.workspace.autosave();
+  }
+
+  saveAside = () => this.app.try(() => this.autosave(), this.refresh);
+
+  async synchronize() {
+    await this.workspace.read();
+    this.app.redraw();
+    await this.autosave();
+    this.app.redraw();
+  }
+
   close() {
+    document.removeEventListener('visibilitychange', this.saveAside);
+    this.saveAside();
     this.refresh.stop();
     this.area?.unmark();
   }
@@ -63,14 +86,51 @@ export class Editor {
     return isSaved;
   }
 
-  async add() {
-    const name = prompt(t('The name of the new file:'))?.trim();
-    if (name) await this.app.try(() => this.workspace.add(name));
+  /** @type {(name: string | undefined, make: (name: string) => Promise<void>) => Promise<void>} */
+  async makeFile(name, make) {
+    if (!name) return;
+    this.unlisted = '';
+    await this.app.try(async () => {
+      await make(name);
+      if (this.workspace.chosen === name && !this.workspace.has(name)) this.unlisted = name;
+    });
     this.app.redraw();
   }
 
+  add() {
+    this.makeFile(prompt(t('The name of the new file:'))?.trim(), (name) => this.workspace.add(name));
+  }
+
+  /** @param {WorkFile} file */
+  rename(file) {
+    const wanted = prompt(t('The new name of {}:', file.name), file.name)?.trim();
+    if (wanted !== file.name) this.makeFile(wanted, (name) => this.workspace.rename(file, name));
+  }
+
+  /** @param {WorkFile} file */
+  async remove(file) {
+    if (!confirm(t('Delete {}? You cannot undo that.', file.name))) return;
+    await this.app.try(() => this.workspace.remove(file));
+    this.app.redraw();
+  }
+
+  /** @param {WorkFile} file */
+  fileMenu(file) {
+    /** @type {(words: string, action: 'rename' | 'remove') => unknown} */
+    const item = (words, action) =>
+      h('button', { popovertarget: 'file-menu', popovertargetaction: 'hide', onclick: () => this[action](file) }, words);
+    const label = t('Rename or delete the file');
+    return menu(
+      'file-menu',
+      { sign: '⋯', class: 'plain', 'aria-label': label, title: label },
+      item(t('Rename {}', file.name), 'rename'),
+      item(t('Delete {}', file.name), 'remove'),
+    );
+  }
+
   /**
-   * Opens the program's error. Otherwise it opens the TODO of a new step, unless the learner is typing.
+   * Opens the program's error, or the line that the advice names. Otherwise it opens the TODO of a new
+   * step, unless the learner is typing.
    * @param {import('./types.mjs').Lab} lab
    * @param {SourceLine | undefined} error
    * @param {boolean} isFinished True if the learner has finished a step, but has not gone on to the
@@ -141,6 +201,7 @@ export class Editor {
           },
           '+',
         ),
+        file && !file.stored.why_not && this.fileMenu(file),
         h('span', { class: 'aside', role: 'status' }, unsaved.length > 0 ? t('Not saved') : t('Saved')),
         h(
           'button',
@@ -155,6 +216,8 @@ export class Editor {
         ),
       ),
       note,
+      this.unlisted &&
+        h('p', { class: 'note', role: 'status' }, t('{} is in your folder, but this editor does not show such files.', this.unlisted)),
       file?.theirs && this.conflict(file),
       file &&
         (file.stored.why_not

@@ -19,8 +19,16 @@ const workspaces = new Map();
 /** @type {(file: WorkFile) => boolean} */
 export const isUnsaved = ({ text, stored }) => text !== (stored.text ?? '');
 
+// A browser finishes a request after its page has closed only if such requests have 64 KiB in all.
+const parting_bytes_max = 60_000;
+
+// Saves the latest changes when the page is closed. The browser warns if one may not be saved.
 addEventListener('beforeunload', (event) => {
-  if ([...workspaces.values()].some(({ unsaved }) => unsaved.length > 0)) event.preventDefault();
+  const changes = [...workspaces.values()].flatMap((workspace) => workspace.unsaved.map((file) => ({ workspace, file })));
+  const bytes = new Blob([JSON.stringify(changes.map(({ file }) => file.text))]).size;
+  const isBlocked = changes.some(({ workspace, file }) => workspace.isSaving || workspace.hasFailed || file.theirs);
+  if (isBlocked || bytes > parting_bytes_max) event.preventDefault();
+  else for (const { workspace, file } of changes) workspace.store(file, { keepalive: true });
 });
 
 // Ranks a file for sorting: the program first, then its other files, then the `run` script, and
@@ -42,6 +50,7 @@ export class Workspace {
   lacksToken = false;
   saves = 0; // Counts the finished saves. A response from before a save is out of date.
   isSaving = false;
+  hasFailed = false; // Whether a request for the files has failed since the latest save.
   saving = Promise.resolve(true);
 
   /** @param {string} lab */
@@ -69,6 +78,7 @@ export class Workspace {
   async read() {
     const { saves } = this;
     const answer = await get(this.address).catch((error) => {
+      this.hasFailed = true;
       if (error.status !== 401) throw error;
     });
     this.lacksToken = !answer;
@@ -90,12 +100,37 @@ export class Workspace {
   }
 
   /** @param {string} name */
-  async add(name) {
-    if (!this.files.some((file) => file.name === name))
-      await send('POST', this.address, { name, text: '', version: '' });
+  has(name) {
+    return this.files.some((file) => file.name === name);
+  }
+
+  // Reads the files after one was added, renamed or deleted, and opens the file `name`.
+  /** @param {string} name */
+  async reopen(name) {
     ++this.saves;
     this.chosen = name;
+    await this.saving.catch(() => {}); // Whoever began that save reports its error.
     await this.read();
+  }
+
+  /** @param {string} name */
+  async add(name) {
+    if (!this.has(name)) await send('POST', this.address, { name, text: '', version: '' });
+    await this.reopen(name);
+  }
+
+  /** @type {(file: WorkFile, name: string) => Promise<void>} */
+  async rename(file, name) {
+    if (!(await this.save())) return;
+    await send('POST', this.address, { name: file.name, version: file.stored.version, new_name: name });
+    await this.reopen(name);
+  }
+
+  /** @param {WorkFile} file */
+  async remove(file) {
+    if (!(await this.save())) return;
+    await send('DELETE', `${this.address}?${new URLSearchParams({ name: file.name, version: file.stored.version ?? '' })}`);
+    await this.reopen('');
   }
 
   /** @param {WorkFile} file */
@@ -109,32 +144,50 @@ export class Workspace {
   }
 
   // Saves the changed files, after any save in progress. Resolves to false if the learner must
-  // resolve a conflict first.
+  // resolve a conflict first, and then opens that file.
   save() {
-    const next = () => this.saveNow();
-    this.saving = this.saving.then(next, next);
-    return this.saving;
-  }
-
-  async saveNow() {
-    for (const file of this.unsaved) {
-      const { name, text } = file;
-      this.isSaving = true;
-      const saved = await send('POST', this.address, { name, text, version: file.stored.version })
-        .catch((error) => {
-          if (error.status !== 409) throw error;
-        })
-        .finally(() => {
-          this.isSaving = false;
-          ++this.saves;
-        });
-      if (!saved) {
-        this.chosen = name;
+    return this.inTurn(async () => {
+      for (const file of this.unsaved) {
+        if (await this.store(file)) continue;
+        this.chosen = file.name;
         await this.read();
         return false;
       }
-      file.stored = { name, text, version: saved.version };
+      return true;
+    });
+  }
+
+  // Saves the changed files that have no conflict, and leaves the open file as it is.
+  autosave() {
+    return this.inTurn(async () => {
+      for (const file of this.unsaved.filter(({ theirs }) => !theirs)) await this.store(file);
+      return true;
+    });
+  }
+
+  /** @param {() => Promise<boolean>} save */
+  inTurn(save) {
+    this.saving = this.saving.then(save, save);
+    return this.saving;
+  }
+
+  // Writes one file. Resolves to false if it has changed on the disk since the editing began.
+  /** @type {(file: WorkFile, options?: RequestInit) => Promise<boolean>} */
+  async store(file, options) {
+    const { name, text } = file;
+    this.isSaving = true;
+    try {
+      const { version } = await send('POST', this.address, { name, text, version: file.stored.version }, options);
+      file.stored = { name, text, version };
+      this.hasFailed = false;
+      return true;
+    } catch (error) {
+      this.hasFailed = true;
+      if (/** @type {{ status?: number }} */ (error).status !== 409) throw error;
+      return false;
+    } finally {
+      this.isSaving = false;
+      ++this.saves;
     }
-    return true;
   }
 }
