@@ -28,13 +28,21 @@ function entriesIn(lines) {
   return entries;
 }
 
+/** @param {import('./editor.mjs').Editor | null} editor */
+const fileOf = (editor) => editor?.workspace.files.find(({ name }) => name === answers_file);
+
+/** @type {(editor: import('./editor.mjs').Editor | null) => boolean} */
+export const lacksAnswer = (editor) => entriesIn(fileOf(editor)?.text.split('\n') ?? []).some(({ value }) => !value.trim());
+
 /**
  * @param {import('./editor.mjs').Editor} editor
- * @param {string[]} wrong The keys whose answers the latest grade rejected.
+ * @param {import('./types.mjs').Lab} lab
  */
-export function answersForm(editor, wrong) {
-  const file = editor.workspace.files.find(({ name }) => name === answers_file);
+export function answersForm(editor, { wrong_answers: wrong, starter_comments: comments }) {
+  const file = fileOf(editor);
   if (!file) return undefined;
+  // The file is in English if the learner started the lab in English.
+  const translated = Object.entries(comments).reduceRight((text, [english, own]) => text.replaceAll(english, () => own), file.text);
   /** @type {(entry: Entry) => unknown} */
   const field = ({ key, line, value, text, choices }) => {
     const write = (/** @type {string} */ answer) => {
@@ -63,8 +71,8 @@ export function answersForm(editor, wrong) {
     const oninput = (/** @type {{ target: HTMLInputElement }} */ { target }) => write(target.value);
     return h(
       'fieldset',
-      { class: wrong.includes(key) && 'wrong-answer' },
-      h('legend', { lang: 'en' }, text),
+      { class: wrong.includes(key) ? 'wrong-answer' : !value.trim() && 'unanswered' },
+      h('legend', { lang: !/[^\P{L}a-z]/iu.test(text) && 'en' }, text),
       wrong.includes(key) && h('p', { class: 'bad' }, `✕ ${t('This answer was wrong in the latest run.')}`),
       choices.length > 0 ? choices.map(choice) : h('input', { 'aria-label': text, value, oninput }),
     );
@@ -73,6 +81,6 @@ export function answersForm(editor, wrong) {
     'section',
     { key: answers_file, class: 'question' },
     h('p', { class: 'question-status' }, t('Answers are saved in {}', answers_file)),
-    entriesIn(file.text.split('\n')).map(field),
+    entriesIn(translated.split('\n')).map(field),
   );
 }

@@ -146,11 +146,23 @@ function takeGoal(body) {
   return introduction.slice(0, end < 0 ? undefined : end).map((block) => body.removeChild(block));
 }
 
+// Returns the view of a step's item in the list, without its title and its examples. The server
+// sends those apart (labs/cli/markdown.h).
+/** @type {(item: Element, origin: Origin) => unknown[]} */
+function stepText(item, origin) {
+  const copy = /** @type {Element} */ (item.cloneNode(true));
+  const title = copy.querySelector('strong');
+  const words = title?.textContent ?? '';
+  if (/[.।]$/.test(words) && copy.textContent?.trimStart().startsWith(words)) title?.remove();
+  for (const example of copy.querySelectorAll('pre:has(code[class])')) example.remove();
+  return [...copy.childNodes].map((node) => viewOf(node, origin));
+}
+
 /**
  * Splits a rendered text into views. `title` is the text of its first heading, `heading` the view
  * of that heading, and `body` the view of the rest, without the `goal`. In a lab's text,
  * `background` is the part of `body` above the heading of the steps, and `beforeSteps` is between
- * that heading and their list.
+ * that heading and their list. `steps` has the text of each step.
  * @param {string} html
  * @param {Origin} origin
  * @param {{ hasGoal?: boolean, stepsHeadings?: string[] }} options
@@ -165,6 +177,9 @@ export function readArticle(html, origin, { hasGoal = false, stepsHeadings = [] 
   const steps = nodes.findIndex((node) => node.nodeName === 'H2' && stepsHeadings.includes(node.textContent ?? ''));
   const list = nodes.findIndex((node, at) => at > steps && ['OL', 'H2'].includes(node.nodeName));
   const views = nodes.map((node) => viewOf(node, origin));
+  const end = nodes.findIndex((node, at) => at > steps && node.nodeName === 'H2');
+  const lists = steps < 0 ? [] : nodes.slice(steps, end < 0 ? undefined : end).filter((node) => node.nodeName === 'OL');
+  const items = lists.flatMap((each) => [.../** @type {Element} */ (each).children]);
   return {
     title: heading?.textContent ?? '',
     heading: heading && viewOf(heading, origin),
@@ -172,5 +187,6 @@ export function readArticle(html, origin, { hasGoal = false, stepsHeadings = [] 
     body: views,
     background: steps < 0 ? null : views.slice(0, steps),
     beforeSteps: steps < 0 || list < 0 ? [] : views.slice(steps + 1, list),
+    steps: items.map((item) => stepText(item, origin)),
   };
 }

@@ -58,7 +58,7 @@ function verdictView(place, lab, player) {
   const { verdict: judged } = player.run;
   const finding = findingOf(player);
   const hidesFix = judged.run === lab.lesson_run;
-  const kind = place.result.kindOf(lab, place.own, place.cursor.isFinished(lab));
+  const kind = place.result.kindOf(lab, place.own, place.cursor.isFinished(lab), place.isRunUntried(lab));
   if (kind === 'own-error') {
     const isRuleReached = finding && !judged.ended_early;
     return failureView(
@@ -88,7 +88,7 @@ export function briefResult(place, lab) {
   const player = result.playerOf(lab, grading);
   const judged = player?.run.verdict;
   const ended = result.endingOf(lab, grading);
-  const kind = result.kindOf(lab, grading, place.cursor.isFinished(lab));
+  const kind = result.kindOf(lab, grading, place.cursor.isFinished(lab), place.isRunUntried(lab));
   const hasRequests = player?.beat && !judged?.ended_early && !(own?.trial && !player.run.cast.clients.length);
   const isReplaying = hasRequests && result.replayed === id;
   const hasPicture = isReplaying || (hasRequests && kind !== 'own-error' && showsSomething(player.run));

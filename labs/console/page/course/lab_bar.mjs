@@ -49,10 +49,12 @@ const watchBox = (place) =>
   );
 
 // Whether Grade is the highlighted button. It is, unless the page highlights another one, which
-// leads to a step or beyond a passed lab.
+// leads to a prediction, to the editor, to a step or beyond a passed lab.
 /** @type {(place: LabPlace, lab: Lab) => boolean} */
-function isGradeNext({ tab, cursor }, lab) {
+function isGradeNext(place, lab) {
+  const { tab, cursor } = place;
   if (tab !== 'task' || lab.steps.length === 0) return lab.state !== 'passed';
+  if (place.firstAction(lab)) return false;
   if (cursor.tab !== 'step') return cursor.tab === 'text';
   const step = cursor.current(lab);
   const leadsOn = cursor.isFinished(lab) || step < Math.min(lab.next_graded_step, lab.steps.length);

@@ -46,7 +46,7 @@ export function readingFor({ id, texts, reading }, rule) {
 
 // The step that follows the one which this run completed. A run that repaired a step leads to the first open one.
 /** @type {(lab: Lab, run: string) => number} */
-export const stepAfter = (lab, run) => Math.max(lab.step_runs[run], run === lab.runs[0]?.id ? lab.steps_done : 0) + 1;
+export const stepAfter = (lab, run) => Math.max(lab.step_runs[run] ?? 0, run === lab.runs[0]?.id ? lab.steps_done : 0) + 1;
 
 /** @type {(lab: Lab, player: any) => unknown} */
 function verdictOfStep(lab, player) {
@@ -211,9 +211,10 @@ export class LabResult {
    * @param {Lab} lab
    * @param {Grading | null} grading
    * @param {boolean} isFinished
+   * @param {boolean} isUntried True if the run had the files with which the current step began.
    * @returns {'own-error' | 'finished' | 'later-step' | 'next-step' | 'rule' | undefined}
    */
-  kindOf(lab, grading, isFinished) {
+  kindOf(lab, grading, isFinished, isUntried = false) {
     const ended = this.endingOf(lab, grading);
     const judged = this.playerOf(lab, grading)?.run.verdict;
     if (!judged) return ended && hasFailed(ended.ending) ? 'own-error' : undefined;
@@ -222,9 +223,9 @@ export class LabResult {
     if (judged.is_own_error) return 'own-error';
     const isLatest = judged.run === lab.runs[0]?.id;
     if (hasFailed(judged.ending) || (isLatest && lab.wrong_answers.length > 0)) return 'rule';
-    if (lab.step_runs[judged.run] && isFinished) return 'finished';
+    if (isFinished) return 'finished';
     if (isLatest && lab.earlier_step_first) return 'later-step';
-    return lab.step_runs[judged.run] ? 'next-step' : 'rule';
+    return lab.step_runs[judged.run] || isUntried ? 'next-step' : 'rule';
   }
 
   // The rule whose facts are shown below the editor.

@@ -4,12 +4,13 @@ import { t } from '../labels.mjs';
 import { question } from '../parts/question.mjs';
 import { correctionOf } from '../parts/verdict.mjs';
 import { h } from '../view.mjs';
-import { answers_file, answersForm } from './answers_form.mjs';
+import { answers_file, answersForm, lacksAnswer } from './answers_form.mjs';
 import { codeBlock } from './article.mjs';
 import { checksView } from './checklist.mjs';
 import { withoutFrames } from './finding_view.mjs';
 import { hintsPanel } from './panels.mjs';
 import { onward } from './path.mjs';
+import { openQuestion } from './step_cursor.mjs';
 
 /** @typedef {import('./types.mjs').Lab} Lab */
 /** @typedef {import('./types.mjs').LabQuestion} LabQuestion */
@@ -25,9 +26,11 @@ const titleOf = (place, lab, step) =>
 export function stepRow(place, lab) {
   const { cursor } = place;
   /** @type {(entry: Lab['checklist'][0], at: number) => unknown} */
-  const dot = ({ state }, at) => {
+  const dot = (entry, at) => {
     const step = at + 1;
-    const isAsking = state === 'done' && lab.questions.some((asked) => asked.step === step && asked.chosen === null);
+    const isAhead = cursor.awaitsLook(lab) && step >= cursor.current(lab);
+    const state = isAhead && openQuestion(lab, step, 'look') ? 'todo' : entry.state;
+    const isAsking = entry.state === 'done' && lab.questions.some((asked) => asked.step === step && asked.chosen === null);
     const name = [
       t('Step {}', step),
       titleOf(place, lab, step),
@@ -60,20 +63,25 @@ function questionView(place, lab, asked) {
   const { id, run, rows } = asked;
   return question(place.repeated === id ? { ...asked, chosen: null } : asked, {
     choose: (choice) => place.answerQuestion(asked, choice),
-    retry: () => place.repeatQuestion(id),
+    // A prediction is not repeated, because its run has shown the answer.
+    retry: asked.kind === 'predict' ? undefined : () => place.repeatQuestion(id),
     evidence:
       run &&
-      (rows || asked.kind === 'predict') &&
+      (rows || asked.kind !== 'explain') &&
       h('a', { href: `/lab/${lab.id}/result?${new URLSearchParams({ run, rows })}` }, t('See it in your run')),
   });
 }
 
+const question_order = ['look', 'predict', 'explain'];
+
 // Draws a step's questions. The last step also has those that come after it. An open question keeps
-// the following ones folded, and a form for answers.txt keeps all of them folded.
+// the following ones folded, and an open form for answers.txt keeps all of them folded.
 /** @type {(place: LabPlace, lab: Lab, step: number, hasForm?: boolean) => unknown[]} */
 function questionsOf(place, lab, step, hasForm = false) {
   const offered = place.takesOrders && lab.folder ? lab.questions : [];
-  const questions = offered.filter((asked) => Math.min(asked.step, lab.steps.length) === step);
+  const questions = offered
+    .filter((asked) => Math.min(asked.step, lab.steps.length) === step)
+    .sort((a, b) => question_order.indexOf(a.kind) - question_order.indexOf(b.kind));
   const open = questions.findIndex(({ chosen }) => chosen === null);
   return questions.map((asked, at) =>
     hasForm || (open >= 0 && at > open)
@@ -95,33 +103,38 @@ const goOn = (place, lab, step) =>
 function finishedView(place, lab, step) {
   const hasPassed = step === lab.steps.length;
   const { proved, findings = [] } = (hasPassed && place.result.playerOf(lab, place.own)?.run.verdict) || {};
+  const isLooking = place.takesOrders && place.cursor.awaitsLook(lab);
+  const heading = hasPassed ? t('You have passed lab {}', lab.id) : t('Step {} is done', step);
   return h(
     'section',
-    { key: 'finished', class: 'finished', 'aria-label': t('Done') },
+    { key: 'finished', class: 'finished', 'aria-label': isLooking ? t('Look at your run') : t('Done') },
+    h('h3', { role: 'status' }, isLooking ? t('Look at your run') : [h('i', { 'aria-hidden': 'true' }, '✓'), heading]),
     h(
-      'h3',
-      { role: 'status' },
-      h('i', { 'aria-hidden': 'true' }, '✓'),
-      hasPassed ? t('You have passed lab {}', lab.id) : t('Step {} is done', step),
+      'div',
+      { key: 'body', class: 'finished-body' },
+      proved && h('p', null, proved),
+      findings.map(correctionOf).map((/** @type {string=} */ text) => text && h('p', { class: 'correction' }, text)),
+      questionsOf(place, lab, step),
     ),
-    proved && h('p', null, proved),
-    findings.map(correctionOf).map((/** @type {string=} */ text) => text && h('p', { class: 'correction' }, text)),
-    questionsOf(place, lab, step),
-    h('p', { key: 'ways', class: 'ways' }, hasPassed ? onward(lab) : goOn(place, lab, step + 1)),
+    !isLooking && h('p', { key: 'ways', class: 'ways' }, hasPassed ? onward(lab) : goOn(place, lab, step + 1)),
   );
 }
 
-/** @type {(place: LabPlace, lab: Lab, step: number) => unknown} */
-function taskOf(place, lab, step) {
+// Draws the step's text, and its example. A prediction comes between them.
+/** @type {(place: LabPlace, lab: Lab, step: number, predictions?: unknown) => unknown} */
+function taskOf(place, lab, step, predictions) {
   const { title, example, example_language: language } = lab.checklist[step - 1];
   const text = lab.steps[step - 1].slice(title.length);
+  // The page of another text of the lab has the steps only as plain lines.
+  const formatted = place.text?.steps.length === lab.steps.length ? place.text.steps[step - 1] : undefined;
   /** @type {(part: string, index: number) => unknown} */
   const withControl = (part, index) => (index % 2 ? (place.controlFor(part, lab) ?? h('code', null, part)) : part);
   return h(
     'div',
     { key: 'task', class: 'article' },
     step === 1 && place.text?.beforeSteps,
-    place.stages[step]?.goal[0] ?? h('p', null, text.split('`').map(withControl)),
+    place.stages[step]?.goal[0] ?? h('div', { class: 'step-text' }, formatted ?? text.split('`').map(withControl)),
+    predictions,
     example && [h('h3', null, t('Example')), codeBlock(example, language)],
   );
 }
@@ -132,11 +145,15 @@ function checksOf(place, lab, step) {
   const explained = place.isEditing && place.result.explainedRule(lab, place.own);
   const { state, checks } = lab.checklist[step - 1];
   const [latest] = lab.runs;
-  const isUntried = state === 'todo' && (step > lab.next_graded_step || Boolean(latest && lab.step_runs[latest.id]));
-  /** @type {{ rule: string, saw: string, linked: { saw: (string | number)[] } }[]} */
+  const isUntried =
+    state === 'todo' &&
+    (step > lab.next_graded_step || Boolean(latest && lab.step_runs[latest.id]) || place.isRunUntried(lab));
+  /** @type {{ rule: string, saw: string, correction?: string, linked: { saw: (string | number)[] } }[]} */
   const findings = place.result.playerOf(lab, place.own)?.run.findings ?? [];
+  // A wrong prediction meets its check, but a tick would suggest that it was right.
+  const shown = checks.filter(({ id }) => !findings.some(({ rule, correction }) => rule === id && correction));
   return checksView(
-    checks.map((check) => {
+    shown.map((check) => {
       if (check.state !== 'not-met') return check;
       const found = findings.find(({ rule, saw }) => rule === check.id && saw === check.detail);
       const detail = (found && withoutFrames(found.linked.saw)) || check.detail;
@@ -155,20 +172,28 @@ function workView(place, lab, step) {
   const { steps, steps_done: done, next_graded_step: graded, wrong_answers: wrong } = lab;
   const current = place.cursor.current(lab);
   const hasForm = step === steps.findIndex((text) => text.includes(answers_file)) + 1;
-  const form = (hasForm || (step === current && wrong.length > 0)) && place.editor && answersForm(place.editor, wrong);
+  const form = (hasForm || (step === current && wrong.length > 0)) && place.editor && answersForm(place.editor, lab);
   const checks = checksOf(place, lab, step);
   const stage = place.stages[step];
+  const questions = [form, questionsOf(place, lab, step, Boolean(form) && lacksAnswer(place.editor))];
+  const isPredicting = step > done && (form || lab.questions.some((asked) => asked.step === step && asked.kind === 'predict'));
+  const action = place.firstAction(lab);
   return [
     lab.checklist[step - 1].state === 'broken' && h('p', { class: 'bad' }, `✕ ${t('Step {} no longer works', step)}`),
-    taskOf(place, lab, step),
+    taskOf(place, lab, step, isPredicting && questions),
     checks && [h('h3', { key: 'checks' }, t('Checks')), checks],
     place.isEditing &&
       lab.runs.length === 0 &&
       step === current &&
       !/`\S*lab grade/.test(steps[step - 1]) &&
-      h('p', { key: 'how', class: 'soft how' }, t('Click Grade to run your program and check this step.')),
-    form,
-    questionsOf(place, lab, step, Boolean(form)),
+      h(
+        'p',
+        { key: 'how', class: 'soft how' },
+        lab.checklist[step - 1].needs_edit
+          ? t('When you have changed the program, click Grade to run it and check this step.')
+          : t('Click Grade to run your program and check this step.'),
+      ),
+    !isPredicting && questions,
     stage &&
       h(
         'div',
@@ -183,7 +208,7 @@ function workView(place, lab, step) {
           { key: 'back', class: 'ways' },
           h('button', { class: 'plain', onclick: () => place.show() }, t('Back to step {}', current)),
         )
-      : step < Math.min(graded, steps.length) && h('p', { key: 'on', class: 'ways' }, goOn(place, lab, step + 1)),
+      : !action && step < Math.min(graded, steps.length) && h('p', { key: 'on', class: 'ways' }, goOn(place, lab, step + 1)),
   ];
 }
 

@@ -42,7 +42,6 @@ function tabs(place, lab) {
 function textView(place, lab) {
   const { cursor, query, text } = place;
   const language = lab.text.language;
-  const isOpening = cursor.tab === 'goal' && lab.folder && lab.steps.length > 0;
   return h(
     'div',
     { key: cursor.tab },
@@ -62,13 +61,23 @@ function textView(place, lab) {
       (cursor.tab === 'goal' && text?.background) || text?.body,
     ),
     query.text && neighbors(lab),
-    isOpening &&
-      h(
-        'p',
-        { class: 'ways to-step' },
-        h('button', { class: 'plain strong', onclick: () => place.show() }, t('Go to step {}', cursor.current(lab))),
-      ),
   );
+}
+
+// Draws the blue button below the text, unless Grade or a button of the step leads on.
+/** @type {(place: LabPlace, lab: Lab) => unknown} */
+function nextAction(place, lab) {
+  const { cursor } = place;
+  if (!lab.folder || lab.steps.length === 0) return undefined;
+  /** @type {(words: string, onclick: () => void) => unknown} */
+  const button = (words, onclick) =>
+    h('p', { key: 'next', class: 'ways next-action' }, h('button', { class: 'plain strong', onclick }, words));
+  const action = place.firstAction(lab);
+  if (cursor.tab === 'goal' || (action && cursor.tab === 'text')) {
+    return button(t('Go to step {}', cursor.current(lab)), () => place.show());
+  }
+  if (action === 'predict') return button(t('Make your prediction'), () => place.askPrediction());
+  return action === 'edit' && button(t('Go to the editor'), () => place.startEditing(lab));
 }
 
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
@@ -84,6 +93,7 @@ export function taskView(place, lab) {
       { key: `${cursor.tab} ${cursor.shown(lab)}`, class: 'pane' },
       cursor.tab === 'step' ? stepView(place, lab) : textView(place, lab),
     ),
+    nextAction(place, lab),
   );
   const work = h(
     'aside',

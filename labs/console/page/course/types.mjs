@@ -17,12 +17,13 @@
  * @typedef {{ file: string, line: number, text?: string }} SourceLine A line with a `text` is the
  *   location of that error.
  * @typedef {Summary & Text & { folder: string | null, files: string[], starters: Starter[], starter: string,
- *           preferred_starters: string[], reset_ms: number,
+ *           preferred_starters: string[], reset_ms: number, starter_comments: Record<string, string>,
+ *           has_own_error: boolean,
  *           steps: string[], steps_done: number, earlier_step_first: string, can_try: boolean, lacks_python: boolean,
  *           next_graded_step: number, steps_error: string, step_runs: Record<string, number>,
  *           lesson_run: string, questions: LabQuestion[], wrong_answers: string[], todo: SourceLine | null,
  *           checklist: { state: 'done' | 'todo' | 'broken', checks: Check[], title: string, example: string,
- *                        example_language: string }[], stages: Record<string, Text['text']>,
+ *                        example_language: string, needs_edit: boolean }[], stages: Record<string, Text['text']>,
  *           missing: string[], hints: string[], hint_count: number, hint_step: number,
  *           ahead: import('./path.mjs').Step[], reading: Record<string, string[]>,
  *           explanations: Record<string, string>, runs: ListedRun[] }} Lab

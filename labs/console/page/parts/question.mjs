@@ -6,7 +6,7 @@ import { h } from '../view.mjs';
  * @typedef {{ text: string, why?: string, correct?: boolean }} Choice
  * @typedef {object} Question
  * @property {string} id
- * @property {string} kind Either "predict" or "explain".
+ * @property {string} kind One of "predict", "explain" and "look".
  * @property {string} text
  * @property {Choice[]} choices
  * @property {number | null} chosen
@@ -56,16 +56,16 @@ export function question(asked, { choose, retry, evidence }) {
   };
   return h(
     'section',
-    { key: id, class: `question ${revealed ? 'revealed' : ''}` },
+    { key: id, class: `question ${revealed ? 'revealed' : ''} ${chosen === null ? 'unanswered' : ''}` },
     h('p', { class: 'question-status', 'aria-live': 'polite' }, statusOf(asked)),
     h('p', { id: `question-${id}` }, withCode(text)),
     h('div', { role: 'group', 'aria-describedby': `question-${id}` }, choices.map(choice)),
-    revealed &&
+    (revealed || asked.kind === 'look') &&
       h(
         'div',
         { class: 'question-links' },
         evidence,
-        retry && !isCorrect(asked) && h('button', { class: 'link', onclick: retry }, t('Answer again')),
+        revealed && retry && !isCorrect(asked) && h('button', { class: 'link', onclick: retry }, t('Answer again')),
       ),
   );
 }

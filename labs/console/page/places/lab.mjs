@@ -2,6 +2,7 @@
 // the latest run (?run=ID: an earlier one; ?rows=Join: only these rows), and
 // /lab/01/solutions what a pass unlocks.
 import { get, path, send } from '../api.mjs';
+import { lacksAnswer } from '../course/answers_form.mjs';
 import { readArticle } from '../course/article.mjs';
 import { CoursePlace } from '../course/course_place.mjs';
 import { Editor } from '../course/editor.mjs';
@@ -10,7 +11,8 @@ import { hintsPanel, missingPackages } from '../course/panels.mjs';
 import { PythonInstallation } from '../course/python_installation.mjs';
 import { LabResult } from '../course/result.mjs';
 import { solutionsView } from '../course/solutions.mjs';
-import { StepCursor } from '../course/step_cursor.mjs';
+import { StepBaseline } from '../course/step_baseline.mjs';
+import { openQuestion, StepCursor } from '../course/step_cursor.mjs';
 import { codeMirror } from '../course/syntax.mjs';
 import { taskView } from '../course/task_view.mjs';
 import { t } from '../labels.mjs';
@@ -61,6 +63,7 @@ export default class LabPlace extends CoursePlace {
     super(app, path('api', 'labs', id), { text: tab === 'task' ? text : '' });
     this.tab = tab;
     this.cursor = new StepCursor(id);
+    this.baseline = new StepBaseline(id);
     if (this.query.text) this.cursor.tab = 'text';
     this.colors = codeMirror();
     this.result = new LabResult(app, new URLSearchParams(location.search));
@@ -96,7 +99,8 @@ export default class LabPlace extends CoursePlace {
     this.hints = lab.hints.map((hint) => readArticle(hint, origin).body);
     sessionStorage.setItem('lab', lab.id);
     if (lab.folder && this.takesOrders) {
-      this.editor ??= new Editor(this.app, lab.id, () => this.grade());
+      const isInUse = () => Boolean(this.own?.running || this.own?.watching);
+      this.editor ??= new Editor(this.app, lab.id, () => this.grade(), isInUse);
       await this.editor.ready;
     }
     if (this.tab === 'solutions' && lab.state === 'passed') {
@@ -111,16 +115,77 @@ export default class LabPlace extends CoursePlace {
     if (this.tab === 'solutions') return;
     await this.result.update(lab, this.own);
     await this.editor?.ready;
-    if (this.tab === 'task' && this.answer?.folder) this.point(this.answer);
+    if (this.tab !== 'task' || !this.answer?.folder) return;
+    const { answer: newest, result, own } = this;
+    const [latest] = newest.runs;
+    const isLoaded = !latest || (result.playerOf(newest, own) && result.runOf(newest, own) === latest.id);
+    if (isLoaded && !own?.running) this.baseline.follow(newest, this.editor?.workspace.files ?? [], result.versions);
+    this.point(newest);
+    this.app.redraw();
   }
 
-  // Points the editor at the program's error, or at the next step's TODO.
+  // Whether the shown run had the files with which the current step began.
+  /** @param {Lab} lab */
+  isRunUntried(lab) {
+    const files = this.editor?.workspace.files ?? [];
+    return Boolean(this.result.playerOf(lab, this.own)) && this.baseline.isUntried(lab, files, this.result.versions);
+  }
+
+  // Whether the current step's run needs a prediction that answers.txt does not have.
+  /** @param {Lab} lab */
+  lacksPrediction(lab) {
+    const checks = lab.checklist[lab.next_graded_step - 1]?.checks ?? [];
+    return checks.some(({ id }) => id === 'predicted') && lacksAnswer(this.editor);
+  }
+
+  /**
+   * Returns what the current step needs before a grade is of use.
+   * @param {Lab} lab
+   * @returns {'predict' | 'edit' | ''}
+   */
+  firstAction(lab) {
+    const { cursor } = this;
+    const step = cursor.current(lab);
+    if (!this.takesOrders || !lab.folder || cursor.isFinished(lab) || cursor.shown(lab) !== step) return '';
+    if (this.own?.running || this.result.requested) return '';
+    const isGraded = step === lab.next_graded_step;
+    if (openQuestion(lab, step, 'predict') || (isGraded && this.lacksPrediction(lab))) return 'predict';
+    const files = this.editor?.workspace.files ?? [];
+    return isGraded && this.isEditing && this.baseline.isUntried(lab, files) ? 'edit' : '';
+  }
+
+  askPrediction() {
+    this.cursor.show();
+    this.revealed = '.step .unanswered';
+    this.focused = `${this.revealed} :is(button, input)`;
+    this.app.redraw();
+  }
+
+  /** @param {Lab} lab */
+  startEditing(lab) {
+    if (this.editor) this.editor.workspace.step = -1;
+    this.editor?.point(lab, undefined, false);
+    this.editor?.area?.focus();
+    this.app.redraw();
+  }
+
+  // Returns the last line of the learner's files that the advice of the shown run names, such as main.py:23.
+  /** @param {Lab} lab */
+  advisedLine(lab) {
+    const player = this.result.playerOf(lab, this.own);
+    if (!player || lab.step_runs[player.run.verdict?.run] || player.run.verdict?.run === lab.lesson_run) return undefined;
+    const { advice = '' } = player.run.findings?.find((/** @type {{ rule: string }} */ { rule }) => rule === player.rule) ?? {};
+    const [, file, line] = [...advice.matchAll(/([\w./-]+):(\d+)/g)].at(-1) ?? [];
+    return file ? { file, line: Number(line) } : undefined;
+  }
+
+  // Points the editor at the program's error or the line of the advice, or at the next step's TODO.
   /** @param {Lab} lab */
   point(lab) {
     const ended = this.result.endingOf(lab, this.own);
     // Only this console's own run counts: since any other, the lines may have moved.
     const isOwn = ended && ended.run === (this.own?.verdict ?? this.own?.trial)?.run;
-    const error = isOwn && ended.first_error.file ? ended.first_error : undefined;
+    const error = isOwn ? (ended.first_error.file ? ended.first_error : this.advisedLine(lab)) : undefined;
     const shown = `${this.result.runOf(lab, this.own)} ${error?.line} ${lab.steps_done}`;
     if (shown === this.pointed || (this.pointed && !ended)) return;
     this.pointed = shown;
@@ -226,7 +291,6 @@ export default class LabPlace extends CoursePlace {
     this.workOn(this.answer, this.answer.steps_done + 1);
     if (this.answer.steps.length === 0) this.cursor.tab = 'goal';
     this.notice = what === 'reset' ? done.output.split('\n')[0] : '';
-    this.focused = '.grade';
     if (this.answer.lacks_python) await this.python.start();
   }
 
@@ -247,6 +311,7 @@ export default class LabPlace extends CoursePlace {
     const stored = await this.order('answer', { question: asked.id, choice });
     if (stored && this.answer) this.answer.questions = stored.questions;
     else await this.load();
+    this.revealed = `.question:has(#question-${asked.id})`;
     this.app.redraw();
   }
 
@@ -262,8 +327,13 @@ export default class LabPlace extends CoursePlace {
     const { answer: lab } = this;
     if (!lab) return;
     const result = `/lab/${lab.id}/result`;
+    if (what === 'grade' && this.isEditing && this.lacksPrediction(lab)) {
+      this.workOn(lab, lab.next_graded_step);
+      this.askPrediction();
+      return;
+    }
     if (!this.own?.running) this.result.requested = what;
-    if (this.cursor.isFinished(lab)) this.cursor.workOn(lab, lab.steps_done + 1);
+    if (this.cursor.isFinished(lab) && !this.cursor.awaitsLook(lab)) this.cursor.workOn(lab, lab.steps_done + 1);
     this.cursor.show();
     this.app.redraw();
     const isSaved = !this.editor || (await this.editor.save());
