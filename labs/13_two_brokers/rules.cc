@@ -33,6 +33,13 @@ constexpr const char* min_isr_name = "min.insync.replicas";
 constexpr int64_t outage_us_min = timer_pause_us;
 constexpr const char* question_name = "writes_with_one_broker";
 
+constexpr Term all_acks_setting{.usual = "acks=all",
+                                .cpp = R"(set(*conf, "acks", "all"))",
+                                .confluent_kafka = R"("acks": "all")",
+                                .kafka_python = "acks='all'",
+                                .franz_go = "kgo.RequiredAcks(kgo.AllISRAcks())",
+                                .java = R"(settings.put("acks", "all"))"};
+
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
   RunData data{.lab = "13", .seed = seed, .lab_version = 3};
@@ -208,9 +215,9 @@ Finding all_is_asked_for(const Model& model) {
                shown(record.value.value_or(""))),
            record.acks == 1
                ? msg("with acks=1 the leader answers before the follower has the record. If the "
-                     "leader dies then, the record is lost. Set {}",
-                     terms::acks_all).as_lesson("acks-all")
-               : msg("only {} waits for the follower", terms::acks_all)},
+                     "leader dies then, the record is lost. Give the producer {}",
+                     all_acks_setting).as_lesson("acks-all")
+               : msg("only {} waits for the follower", all_acks_setting)},
           true);
     }
   }
@@ -227,7 +234,8 @@ Message min_isr_advice(const Model& model, Frame frame) {
   }
   return msg(
       "acks=all waits for the in-sync replicas, and only the leader was in sync then. Set "
-      "min.insync.replicas: with fewer in-sync replicas, the leader refuses records")
+      "min.insync.replicas in cluster.properties: with fewer in-sync replicas, the leader refuses "
+      "records")
              .as_lesson("min-isr");
 }
 

@@ -49,7 +49,7 @@ void pack(const std::string& parcel) {
 int main() {
   std::signal(SIGTERM, [](int) { stopping = 1; });
   auto conf = named_configuration();
-  set(*conf, "linger.ms", "0");
+  set(*conf, "linger.ms", "0");  // send each record at once, and do not wait for more
   set(*conf, "dr_cb", &stop_on_error);
   auto producer = create<RdKafka::Producer>(*conf);
   auto consumer = make_consumer();

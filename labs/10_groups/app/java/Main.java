@@ -19,7 +19,7 @@ Properties settings() {
 
 KafkaProducer<String, String> newProducer() {
   var settings = settings();
-  settings.put("linger.ms", "0");
+  settings.put("linger.ms", "0"); // send each record at once, and do not wait for more
   return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
 }
 

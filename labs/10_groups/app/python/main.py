@@ -27,6 +27,7 @@ def pack(parcel):
         time.sleep(int(takes[1]) / 1000)
 
 
+# With linger.ms 0, the producer sends each record at once, and does not wait for more.
 producer = Producer({**COMMON, "linger.ms": 0, "on_delivery": stop_on_error})
 consumer = Consumer({
     **COMMON,
