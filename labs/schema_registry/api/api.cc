@@ -2,9 +2,9 @@
 #include <array>
 
 #include "broker/base/text.h"
-#include "broker/base/utf8.h"
 #include "labs/local/os/words.h"
 #include "labs/schema_registry/api/handlers.h"
+#include "protocol/wire.h"
 
 namespace kraftlab::schemas {
 namespace {
@@ -83,7 +83,7 @@ Outcome<> check_subject(const std::string& subject) {
   const bool has_control =
       std::ranges::any_of(subject, [](unsigned char c) { return c < ' ' || c == 0x7F; });
   if (subject.size() > subject_bytes_max || has_control ||
-      !kafka::utf8_prefix(subject, subject.size())) {
+      !kafka::is_utf8(subject)) {
     return failure(Code::InvalidSubject,
                    "A subject's name is UTF-8 of at most {} bytes, without control characters",
                    subject_bytes_max);

@@ -9,6 +9,7 @@
 #include "labs/schema_registry/avro/logical_types.h"
 #include "labs/schema_registry/json/decimal.h"
 #include "labs/schema_registry/varint.h"
+#include "protocol/wire.h"
 
 namespace kraftlab::schemas::avro {
 namespace {
@@ -147,7 +148,7 @@ class Decoder {
 
   Checked<> read_string() {
     const std::string_view text = TRY(read_sized());
-    if (!kafka::utf8_prefix(text, text.size())) {
+    if (!kafka::is_utf8(text)) {
       return invalid("a string is not UTF-8");
     }
     write_json_string(text, out_);
