@@ -91,3 +91,9 @@ def test_as_apache_kafkas_tool(java_tools, server, tmp_path, line, status):
 def test_a_share_consumer_refuses_librdkafkas_name_too(server, tmp_path):
     ended = own_tools.run(*words_of(f"{SHARE} --command-config {{auto.commit.enable=true}}", tmp_path), *server)
     assert ended.code == 1 and "enable.auto.commit cannot be set when using a share group" in ended.err
+
+
+def test_an_unreadable_payload_file_is_not_called_empty(server, tmp_path):
+    line = f"kafka-producer-perf-test --topic out --num-records 1 --throughput -1 --payload-file {tmp_path}"
+    ended = own_tools.run(*shlex.split(line), *server)
+    assert ended.code == 1 and f"{tmp_path}: Is a directory" in ended.err

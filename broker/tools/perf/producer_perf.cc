@@ -67,10 +67,19 @@ struct PerfPlan {
   std::optional<int64_t> transaction_ms;  // in transactions of this length
 };
 
+// A missing file counts as an empty one, as in Apache Kafka's tool.
+ToolResult<std::string> read_payload_file(const std::string& path) {
+  auto bytes = read_whole_file(path);
+  if (!bytes && bytes.error() != std::errc::no_such_file_or_directory) {
+    return tool_failure("java.io.IOException", path + ": " + bytes.error().message());
+  }
+  return std::move(bytes).value_or("");
+}
+
 ToolResult<std::vector<std::string>> read_payloads(const std::string& path,
                                                    const std::string& delimiter) {
   fmt::print("Reading payloads from: {}\n", std::filesystem::absolute(path).string());
-  const std::string text = read_whole_file(path).value_or("");
+  const std::string text = TRY(read_payload_file(path));
   if (text.empty()) {
     return tool_failure(illegal_argument, "File does not exist or empty file provided.");
   }
