@@ -1,5 +1,6 @@
 // ClusterState: the newest response of /api/cluster. Each page that says whether a node runs takes it from here.
 import { get } from '../api.mjs';
+import { nodesOf, quorumOf } from '../model/cluster.mjs';
 import { layoutOf, statesOf, withConditions } from '../model/node_states.mjs';
 import { Refresh } from '../refresh.mjs';
 import { Layout } from './layout.mjs';
@@ -86,6 +87,17 @@ export class ClusterState {
 
   get layout() {
     return layoutOf(this.nodes, this.app.console.bootstrap?.split(',').length ?? 0);
+  }
+
+  /**
+   * Describes the quorum. After a failed request, `cluster` says nothing about the present, and
+   * while the console itself does not respond, neither does the recording.
+   * @param {Cluster} cluster
+   * @param {Picture | null} [recorded] A result of present().
+   */
+  quorumOf(cluster, recorded) {
+    const current = this.failure ? { ...cluster, cluster_id: '', quorum: null } : cluster;
+    return quorumOf(current, nodesOf(cluster, true), this.failure?.status === 0 ? null : recorded);
   }
 
   /**

@@ -29,7 +29,7 @@ const counters = () => [
 ];
 
 /** @param {Tally} tally */
-function lessonOf({ lost, first_lost: first, repeated, refused, refusal, acks, problem, state }) {
+function lessonOf({ lost, first_lost: first, repeated, refused, refusal, acks, problem, state, read, unread }) {
   if (lost > 0) {
     const why =
       {
@@ -41,9 +41,13 @@ function lessonOf({ lost, first_lost: first, repeated, refused, refusal, acks, p
   if (problem) return t('The consumer cannot read: {}.', problem);
   if (repeated > 0) return t('! The producer sent orders again that were stored already. Idempotence prevents that.');
   if (refused > 0) return t('The producer gave up on some orders: {}', refusal);
-  return state === 'finished'
-    ? t('✓ The consumer read every acknowledged order once.')
-    : t('No order is lost so far. The consumer gets an order only when all in-sync replicas have it.');
+  if (read === 0) return t('The consumer has read no order. It gets one only when all in-sync replicas have it.');
+  if (state !== 'finished') {
+    return t('No order is lost so far. The consumer gets an order only when all in-sync replicas have it.');
+  }
+  return unread > 0
+    ? t('? The consumer did not reach the end of the log, so it is unknown whether orders were lost.')
+    : t('✓ The consumer read every acknowledged order once.');
 }
 
 export class Customers {
@@ -129,12 +133,13 @@ export class Customers {
   /**
    * @param {ClusterNode[]} nodes
    * @param {import('./orders.mjs').Orders | false} orders
-   * @param {{ tally?: Tally | null, isQuiet?: boolean }} options With `isQuiet`, the form's button
-   *   is not highlighted.
+   * @param {{ tally?: Tally | null, isQuiet?: boolean, mayKill?: boolean }} options With `isQuiet`,
+   *   the form's button is not highlighted. With `mayKill`, the view suggests killing the leader.
    */
-  view(nodes, orders, { tally = this.tally, isQuiet = false } = {}) {
+  view(nodes, orders, { tally = this.tally, isQuiet = false, mayKill = false } = {}) {
     if (this.app.console.read_only && !tally) return undefined;
-    const leader = nodes.find(({ id, is }) => tally?.state === 'ordering' && id === tally.leader && is === 'up');
+    const running = nodes.filter(({ is }) => is === 'up');
+    const leader = mayKill && tally?.state === 'ordering' && running.find(({ id }) => id === tally.leader);
     return h(
       'section',
       { class: 'customers', 'aria-label': t('Customers') },
@@ -147,9 +152,11 @@ export class Customers {
           : h(
               'p',
               { class: 'soft' },
-              t(
-                'Customers send 50 orders a second to a new topic, and a shop reads them. Start them, and kill the leader.',
-              ),
+              running.length > 1
+                ? t(
+                    'Customers send 50 orders a second to a new topic, and a shop reads them. Start them, and kill the leader.',
+                  )
+                : t('Customers send 50 orders a second to a new topic, and a shop reads them.'),
             ),
         tally &&
           h(
@@ -158,8 +165,7 @@ export class Customers {
             leader &&
               (orders
                 ? orders.button('kill', t('Kill the leader of the orders, node {}', leader.id), { node: leader.id })
-                : tally.replicas > 1 &&
-                  h(
+                : h(
                     'span',
                     { class: 'soft' },
                     isContainer(leader)

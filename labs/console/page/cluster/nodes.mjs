@@ -74,16 +74,17 @@ function brokerView(node, cluster, flows) {
   );
 }
 
-// A controller that is no broker. Outside ./lab cluster, only the quorum's description names it.
-/** @type {(node: import('../model/node_states.mjs').NodeState) => unknown} */
-const controllerView = ({ isReady, host, port }) =>
+// A controller that is no broker. Outside ./lab cluster, only the quorum's description names it,
+// and the console gets that through the brokers.
+/** @type {(node: import('../model/node_states.mjs').NodeState, isKnown: boolean) => unknown} */
+const controllerView = ({ isReady, host, port }, isKnown) =>
   h(
     'div',
     { class: 'broker' },
     h(
       'p',
       null,
-      isReady ? t('✓ running') : h('span', { class: 'bad' }, t('! no response')),
+      !isKnown ? t('? state unknown') : isReady ? t('✓ running') : h('span', { class: 'bad' }, t('! no response')),
       host && h('span', { class: 'soft' }, ` · ${host}:${port}`),
     ),
   );
@@ -98,7 +99,7 @@ export function nodesView(state, nodes, { quorum, timeline, orders, flows }) {
     : state.present(withNodes(timeline?.now ?? describedPicture(cluster, quorum), ids), timeline?.clock_us);
   const aside = (/** @type {number} */ id) => {
     const node = nodes.find((each) => each.id === id);
-    if (!node) return state.nodes.filter((each) => each.id === id).map(controllerView);
+    if (!node) return state.nodes.filter((each) => each.id === id).map((each) => controllerView(each, !state.failure));
     return [
       brokerView(node, cluster, flows),
       orders && h('div', { class: 'orders' }, orders.ofNode(node, nodes.length === 1)),

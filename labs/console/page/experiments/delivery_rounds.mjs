@@ -55,7 +55,11 @@ const shipmentsOfBread = (planned) => ({
   result: ({ shipped }) => {
     const all = ordersIn(shipped);
     const times = all.filter(({ value }) => value === 'bread').length;
-    return outcome(times === planned, t('the shipments are {}. Shipments of `bread`: {}.', valuesOf(all), times));
+    // A missing shipment shows something only if the other two orders were shipped.
+    return outcome(
+      times === planned && all.length === planned + 2,
+      t('the shipments are {}. Shipments of `bread`: {}.', valuesOf(all), times),
+    );
   },
 });
 

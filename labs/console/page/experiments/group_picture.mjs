@@ -90,6 +90,7 @@ function statusOf({ state, isMember, owned }, group) {
     const word = state === 'killed' ? t('killed') : t('failed');
     return `✕ ${isMember ? t('{}, but still a member', word) : word}`;
   }
+  if (!group.state) return t('? state unknown');
   if (!isMember) return t('joining …');
   if (group.state !== 'Stable') return t('rebalancing …');
   if (owned.length === 0) return t('idle: owns no partition');

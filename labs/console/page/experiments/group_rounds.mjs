@@ -224,7 +224,7 @@ const stagesOf = ({ words, button, command, during, observe }, index) => [
   {
     words: () => during,
     until: ({ run, seen = [], before }) => {
-      const observation = observe(groupOf(run, 'packing'), before);
+      const observation = !run.ends.includes(null) && observe(groupOf(run, 'packing'), before);
       return Boolean(observation) && { seen: [...seen, observation] };
     },
   },
@@ -253,7 +253,8 @@ function interruptionOf({ steps }, { stage, run, started_ms: started }) {
 /** @type {(scene: Scene) => import('./script.mjs').TaskState} */
 function fourBusy({ run }) {
   if (run?.state !== 'running') return notYet(t('no consumers are running.'));
-  const { consumers, isSettled } = groupOf(run, 'packing');
+  const { state: phase, consumers, isSettled } = groupOf(run, 'packing');
+  if (!phase) return notYet(t('the state of the group is unknown.'));
   if (!isSettled) return notYet(t('the group is rebalancing.'));
   const running = consumers.filter(({ state }) => state === 'running');
   const busy = running.filter(({ owned, processed }) => owned.length > 0 && processed.length > 0);

@@ -5,7 +5,7 @@ import { News } from '../cluster/news.mjs';
 import { Orders } from '../cluster/orders.mjs';
 import { replicaTable } from '../cluster/replicas.mjs';
 import { t } from '../labels.mjs';
-import { Changes, nodesOf } from '../model/cluster.mjs';
+import { Changes, nodesOf, successorsOf } from '../model/cluster.mjs';
 import { h } from '../view.mjs';
 import { Guide } from './guide.mjs';
 import { guideView } from './guide_view.mjs';
@@ -36,7 +36,10 @@ export class LeaderPlace {
     this.guide = new Guide({
       script,
       state: this.state,
-      observe: () => ({ customers, tally: customers.tally, partition: this.partition }),
+      observe: () => {
+        const { tally, partition, brokers } = this.present;
+        return { customers, tally, partition, brokers, isCompose: app.console.labs === false };
+      },
       capture: () => ({ ...this.present, flows: customers.flows.map((flow) => ({ ...flow, isMoving: false })) }),
       onFinish: () => Object.assign(customers.wanted, { acks: '1', idempotent: false }),
       onLeave: () => app.try(() => customers.stop()),
@@ -92,9 +95,12 @@ export class LeaderPlace {
 
   taskControls() {
     const { state, present } = this;
+    const { partition, brokers } = present;
     const tally = isOwn(present.tally) ? present.tally : null;
+    // The task needs one failover, so it suggests no second one.
+    const mayKill = !state.failure && partition?.epoch === 0 && successorsOf(partition, brokers).length > 0;
     return [
-      this.customers.view(present.brokers, state.canControl && this.orders, { tally, isQuiet: true }),
+      this.customers.view(brokers, state.canControl && this.orders, { tally, isQuiet: true, mayKill }),
       tally && this.replicas(present),
     ];
   }

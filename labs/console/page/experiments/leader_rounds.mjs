@@ -1,5 +1,6 @@
 // The two-broker experiment: the leader dies three times, and each round changes one setting.
 import { plural, t } from '../labels.mjs';
+import { catchingUpOf, isCopying, stallOf } from './leader_checks.mjs';
 import { correct, notYet, outcome, solved, wrong } from './script.mjs';
 
 /**
@@ -15,6 +16,9 @@ import { correct, notYet, outcome, solved, wrong } from './script.mjs';
  * @property {Tally} [atTakeover] The counts at the moment when the follower became the leader.
  * @property {import('../model/cluster.mjs').Partition} [partition] The only partition of the
  *   customers' topic.
+ * @property {import('../model/cluster.mjs').ClusterNode[]} brokers
+ * @property {boolean} isCompose
+ * @property {boolean} [wasCopying] Whether the follower had copied orders before the leader died.
  * @property {number} [waiting] The most orders that waited while the broker was down.
  * @typedef {import('./script.mjs').Stage<Scene>} Stage
  * @typedef {ReturnType<typeof plans>[number]} Plan
@@ -108,6 +112,8 @@ const sentOf = ({ acknowledged, waiting, refused }) => acknowledged + waiting + 
 const lossOf = (lost) =>
   plural('the cluster lost {} acknowledged order.', 'the cluster lost {} acknowledged orders.', lost);
 
+const unfinishedCount = () => t('the shop did not reach the end of the log, so the lost orders are unknown.');
+
 /** @type {(repeated: number) => string | false} */
 const duplicatesOf = (repeated) =>
   repeated > 0 &&
@@ -150,6 +156,16 @@ function resultOfCount({ tally: { lost, repeated, refused, acks, min_in_sync: le
   );
 }
 
+// A count of lost orders shows nothing if no order had a copy, or if the shop has not read them all.
+/** @type {(result: (scene: Scene) => import('./script.mjs').Outcome) => Stage} */
+const conclusion = (result) => ({
+  result: (scene) => {
+    const { wasCopying, tally } = scene;
+    if (!wasCopying) return outcome(false, t('the follower had copied no order when the leader died.'));
+    return tally.state === 'finished' && tally.unread > 0 ? outcome(false, unfinishedCount()) : result(scene);
+  },
+});
+
 // Whether the shop has read an order that was sent after the takeover. Only then is the count of
 // lost orders right.
 /** @type {(scene: Scene) => boolean} */
@@ -167,19 +183,21 @@ const stagesOf = ({ title, settings, during, isDecidedAtTakeover }) => [
     act: async ({ customers }) => ({ topic: (await customers.start(2, { ...constants, ...settings })).topic }),
   },
   {
-    awaits: ({ tally }) =>
-      (sentOf(tally) < orders_before_kill || tally.leader < 0) && t('The customers are ordering …'),
+    awaits: (scene) =>
+      stallOf(scene) ||
+      ((sentOf(scene.tally) < orders_before_kill || !isCopying(scene)) && t('The customers are ordering …')),
     words: ({ tally }) => t('Node {} is the leader. Compare the two logs below.', tally.leader),
     order: ({ tally }) => tally?.leader >= 0 && { name: 'kill', node: tally.leader },
   },
   { words: () => during, until: (scene) => hasSeenNewLeader(scene) && {} },
-  ...(isDecidedAtTakeover ? [{ result: resultOfTakeover }] : []),
+  ...(isDecidedAtTakeover ? [conclusion(resultOfTakeover)] : []),
   {
     words: ({ tally, killed }) =>
       t('Node {} is the leader now. See what changes when node {} returns.', tally.leader, killed),
     order: ({ killed }) => ({ name: 'revive', node: killed }),
   },
   {
+    awaits: catchingUpOf,
     words: () =>
       t(
         "The broker is back as a follower. It removes any records that the new leader lacks, and copies the leader's log.",
@@ -191,11 +209,15 @@ const stagesOf = ({ title, settings, during, isDecidedAtTakeover }) => [
     words: () => t('The shop is reading the last orders …'),
     until: ({ tally }) => tally.state === 'finished' && {},
   },
-  { result: resultOfCount },
+  conclusion(resultOfCount),
 ];
 
 /** @type {(scene: Scene) => object | false} */
-function watch({ expected = {}, tally, atTakeover, waiting = -1 }) {
+function watch(scene) {
+  const { stage, topic, partition, wasCopying, expected = {}, tally, atTakeover, waiting = -1 } = scene;
+  if (stage === 1 && !wasCopying && partition?.topic === topic && partition?.epoch === 0 && isCopying(scene)) {
+    return { wasCopying: true };
+  }
   const dead = Object.keys(expected).find((node) => expected[node] === 'dead');
   if (!dead || !tally) return false;
   if (!atTakeover && ![Number(dead), -1].includes(tally.leader)) return { killed: Number(dead), atTakeover: tally };
@@ -203,26 +225,44 @@ function watch({ expected = {}, tally, atTakeover, waiting = -1 }) {
 }
 
 /** @type {(scene: Scene) => string | false} */
-const interruption = ({ stage, topic, tally, isStopped }) =>
-  stage > 0 &&
-  (tally?.topic !== topic || (!isStopped && tally.state !== 'ordering')) &&
-  t("This round's customers have stopped.");
+function interruption(scene) {
+  const { stage, topic, tally, isStopped } = scene;
+  if (stage === 0) return false;
+  if (tally?.topic !== topic || (!isStopped && tally.state !== 'ordering')) {
+    return t("This round's customers have stopped.");
+  }
+  // A repeated round would stall too, so this waits until the follower copies again.
+  return stage === 1 && tally.refused > 0 && isCopying(scene) && t('The producer has already given up on orders.');
+}
 
 // Whether the learner started these customers. Only the guided rounds set min.insync.replicas.
 /** @type {(tally: Tally | null) => boolean} */
 export const isOwn = (tally) => tally?.min_in_sync === 0;
 
 /** @type {(scene: Scene) => import('./script.mjs').TaskState} */
-function safeFailover({ tally, partition }) {
-  if (!isOwn(tally) || !partition) return notYet(t('you have not started any customers.'));
-  const { lost, repeated, refused, acknowledged, acks, idempotent, state } = tally;
+function safeFailover(scene) {
+  const { tally, partition, brokers } = scene;
+  const down = brokers.find(({ is }) => is !== 'up');
+  const hasFailedOver = isOwn(tally) && (partition?.epoch ?? 0) > 0;
+  if (down && !hasFailedOver && isOwn(tally) && down.id === partition?.leader && partition.replicas.length > 1) {
+    return notYet(t('node {} is down, but the controller has not replaced it yet.', down.id));
+  }
+  if (down && !hasFailedOver) return notYet(t('node {} is not running, and a failover needs two brokers.', down.id));
+  if (!isOwn(tally)) return notYet(t('you have not started any customers.'));
+  if (!partition) return notYet(t("the customers' partition is unknown."));
+  const { lost, repeated, refused, acknowledged, unread, acks, idempotent, state } = tally;
+  const only = t('node {} has been the only leader so far.', partition.leader);
+  const stall = !hasFailedOver && stallOf(scene);
+  if (stall) return notYet(`${only} ${stall}`);
   if (lost + repeated + refused > 0) {
     return notYet(t('orders lost: {}, repeated: {}, given up: {}. Start new customers.', lost, repeated, refused));
   }
   if (partition.replicas.length < 2) return notYet(t('the partition has no follower that could take over.'));
   if (partition.leader < 0) return notYet(t('the partition has no leader.'));
-  if (partition.epoch === 0) return notYet(t('node {} has been the only leader so far.', partition.leader));
+  if (!hasFailedOver) return notYet(only);
   if (state !== 'finished') return notYet(t('node {} leads now. Stop the customers to count.', partition.leader));
+  if (unread > 0) return notYet(unfinishedCount());
+  if (acknowledged === 0) return notYet(t('no order was acknowledged. Start new customers.'));
   if (acks !== 'all') return notYet(t('no order was lost, but with `acks={}` that was luck.', acks));
   if (!idempotent) return notYet(t('no order was repeated, but without idempotence that was luck.'));
   return solved(t('the leader has changed, and the shop read each order once. Acknowledged orders: {}.', acknowledged));

@@ -2,7 +2,7 @@
 // no result depends on how fast the learner clicks. Each result is read from the recording, too.
 import { get, path, send } from '../api.mjs';
 import { t } from '../labels.mjs';
-import { leaderOf } from '../model/quorum.mjs';
+import { isElecting, leaderOf } from '../model/quorum.mjs';
 import { terms } from './quorum_terms.mjs';
 import { correct, notYet, outcome, solved, wrong } from './script.mjs';
 
@@ -81,7 +81,14 @@ const hasTopic = (scene, id) =>
 
 /** @type {(notes: Notes) => string | null} */
 const failureOf = ({ topic, error }) => error && t('Creating `{}` failed with `{}`.', topic, error);
-const electing = () => t('The voters are electing a leader …');
+// Says how far the election has come.
+/** @param {Scene} scene */
+function electing({ now }) {
+  const leader = leaderOf(now);
+  if (leader) return t('Node {} leads, but not all voters follow it yet …', leader.id);
+  return isElecting(now) ? t('The voters are electing a leader …') : t('The recording shows no leader yet …');
+}
+
 /** @type {(node: number) => string} */
 const waiting = (node) => t('Node {} is waiting for the leader …', node);
 
@@ -205,7 +212,7 @@ const cutLeader = () => ({
       }),
     },
     {
-      awaits: (scene) => Boolean(scene.error) && !successorOf(scene) && electing(),
+      awaits: (scene) => Boolean(scene.error) && !successorOf(scene) && electing(scene),
       words: (scene) =>
         scene.error
           ? `${failureOf(scene)} ${t("Node {} leads now. Compare its log with node {}'s.", `${successorOf(scene)?.id}`, scene.leader)}`
@@ -318,7 +325,7 @@ const opening = {
 /** @type {(scene: Scene) => import('./script.mjs').TaskState} */
 function leadershipOfWanted({ now, wanted }) {
   const leader = leaderOf(now);
-  if (!leader) return notYet(t('the quorum has no leader.'));
+  if (!leader) return notYet(t('the recording shows no leader.'));
   const facts = t('node {} leads in epoch {}.', leader.id, `${leader.epoch}`);
   return leader.id === wanted ? solved(facts) : notYet(facts);
 }

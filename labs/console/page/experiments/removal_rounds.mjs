@@ -14,10 +14,15 @@ import { correct, notYet, outcome, solved, wrong } from './script.mjs';
 const config = { 'segment.ms': 3 * hour_ms };
 const compact = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': 0.01 };
 
-// The offsets of the round's own records that the log no longer has.
+// The offsets of the round's own records that the log no longer has. A record that the page has not
+// loaded is not known to be gone.
 /** @type {(scene: Scene) => number[]} */
-const goneIn = ({ sent, log }) =>
-  sent.map(({ offset }) => offset).filter((offset) => !log.partitions[0].records?.some((one) => one.offset === offset));
+function goneIn({ sent, log }) {
+  const { records: loaded, start, end, from = start } = log.partitions[0];
+  const isMissing = (/** @type {number} */ offset) =>
+    loaded && offset < end && (from <= offset || from <= start) && !loaded.some((one) => one.offset === offset);
+  return sent.map(({ offset }) => offset).filter((offset) => offset < start || isMissing(offset));
+}
 
 /** @type {(words: string, count: number, name: string) => import('./log_script.mjs').Stage} */
 const removalOf = (words, count, name) =>

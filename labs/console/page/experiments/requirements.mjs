@@ -210,6 +210,7 @@ export function silenceStep(state, layout) {
     if (isSilent) return startingAll(state, t('No broker responds.'));
     if (!nodes.every(isContainer)) return undefined;
   }
+  if (failure) return undefined; // The console reaches a controller only through a broker.
   const silent = nodes.find(({ isBroker, isReady, condition }) => !isBroker && !isReady && !condition);
   return silent && orderStep(state, { name: 'revive', node: silent.id }, t('Node {} does not respond.', silent.id));
 }

@@ -1,5 +1,6 @@
 // What a response of /api/cluster means, in the words of the page. Pure.
 import { plural, t } from '../labels.mjs';
+import { isElecting, leaderOf, runningVotersOf } from './quorum.mjs';
 import { number } from './text.mjs';
 
 /**
@@ -80,9 +81,10 @@ function votersOf({ quorum, last_quorum: last, commands, brokers }) {
  * to be dead or paused does not count as the leader.
  * @param {Cluster} cluster
  * @param {ClusterNode[]} nodes
+ * @param {import('./quorum.mjs').Picture | null} [recorded] The present, by the nodes' recording.
  * @returns {Quorum}
  */
-export function quorumOf(cluster, nodes) {
+export function quorumOf(cluster, nodes, recorded) {
   const { quorum, quorum_hidden: hidden } = cluster;
   const voters = votersOf(cluster)
     .map((voter) => ({ ...voter, node: nodes.find(({ id }) => id === voter.id) }))
@@ -96,7 +98,10 @@ export function quorumOf(cluster, nodes) {
     cluster,
     voters.filter((voter) => !stopped.includes(voter)),
   );
-  if (cluster.commands && largest < majority) {
+  // Without ./lab cluster, only a voter that asks in vain shows that the others are gone.
+  const asks = leader === null && recorded && isElecting(recorded);
+  const present = cluster.commands || !asks ? largest : runningVotersOf(recorded).length;
+  if ((cluster.commands || asks) && present < majority && voters.length > 0) {
     return {
       ...known,
       leader: null,
@@ -105,7 +110,7 @@ export function quorumOf(cluster, nodes) {
         '✕ The quorum is lost: it needs {} of {}, and has {}.',
         majority,
         plural('{} voter', '{} voters', voters.length),
-        largest,
+        present,
       ),
       next: frozen(),
     };
@@ -119,14 +124,26 @@ export function quorumOf(cluster, nodes) {
         `${quorum?.epoch}`,
       ),
     };
-  return {
-    ...known,
-    isBad: true,
-    next: frozen(),
-    sentence: cluster.commands
-      ? t('! No leader: the voters are electing one.')
-      : t('✕ No leader responds: the voters are electing one, or the quorum is lost.'),
-  };
+  return { ...known, isBad: true, ...withoutResponse(cluster, recorded) };
+}
+
+/**
+ * Describes a quorum whose leader has not responded. The console asks through the brokers, so that
+ * alone does not show that there is no leader.
+ * @param {Cluster} cluster
+ * @param {import('./quorum.mjs').Picture | null} [recorded]
+ * @returns {{ sentence: string, next?: string }}
+ */
+function withoutResponse({ cluster_id: id, quorum: ofStoppedLeader }, recorded) {
+  const leader = recorded && leaderOf(recorded);
+  if (!leader && (ofStoppedLeader || (recorded && isElecting(recorded)))) {
+    return { sentence: t('! No leader: the voters are electing one.'), next: frozen() };
+  }
+  const sentence = id
+    ? t('! No leader responds through the brokers.')
+    : t('? The console reaches no broker, so it cannot ask who leads the quorum.');
+  if (leader) return { sentence, next: t('By its recording, node {} leads in epoch {}.', leader.id, `${leader.epoch}`) };
+  return { sentence, next: id && t('The quorum may have no leader, or the brokers may be cut off from it.') };
 }
 
 /**
@@ -162,6 +179,17 @@ const largestGroup = (cluster, voters) =>
  */
 const isCut = ({ links }, a, b) =>
   links.some(({ from, to, cut }) => cut && from === Math.min(a, b) && to === Math.max(a, b));
+
+/**
+ * Returns the partition's followers that could replace its leader now. A follower that has copied
+ * nothing does not count, although it stays in the ISR for a while.
+ * @type {(partition: Partition, nodes: ClusterNode[]) => Replica[]}
+ */
+export const successorsOf = ({ leader, replicas }, nodes) =>
+  replicas.filter(
+    ({ node, in_sync: isInSync, end }) =>
+      node !== leader && isInSync && (end ?? 0) > 0 && nodes.some(({ id, is }) => id === node && is === 'up'),
+  );
 
 // Summarizes the partitions' health. An internal partition without a leader is always mentioned,
 // because it stops its groups.
@@ -237,6 +265,14 @@ export class Changes {
 /** @param {Partition} partition */
 export const placeOf = ({ topic, index }) => `${topic}[${index}]`;
 
+// Describes how much a replica has copied. Without its lag, the leader's log end is unknown.
+/** @param {Replica} replica */
+function progressOf({ end, lag }) {
+  if (end === null) return t('log end unknown');
+  if (lag === null) return t('end offset {}', number(end));
+  return end + lag > 0 ? t('{} % copied', Math.floor((100 * end) / (end + lag))) : t('starting to copy');
+}
+
 /**
  * Describes a replica as { kind, role, detail }, where kind is leads, follows, joins, behind or
  * silent.
@@ -257,12 +293,7 @@ export function replicaOf(partition, replica, node, changes) {
     };
   }
   if (replica.adding && !isInSync) {
-    const all = (end ?? 0) + (lag ?? 0);
-    return {
-      kind: 'joins',
-      role: t('→ moves here'),
-      detail: all > 0 ? t('{} % copied', Math.floor((100 * (end ?? 0)) / all)) : t('starting to copy'),
-    };
+    return { kind: 'joins', role: t('→ moves here'), detail: progressOf(replica) };
   }
   const ends = replica.removing
     ? t('leaves after the move')

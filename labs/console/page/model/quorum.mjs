@@ -169,6 +169,15 @@ export const leaderOf = (picture) =>
       picture.nodes.every((other) => (other.epoch ?? 0) <= (node.epoch ?? 0)),
   );
 
+/** @type {(picture: Picture) => Member[]} */
+export const runningVotersOf = (picture) =>
+  picture.nodes.filter((node) => picture.voters.includes(node.id) && !node.condition && !isGone(node, picture));
+
+// Whether a running voter is asking for votes or pre-votes.
+/** @type {(picture: Picture) => boolean} */
+export const isElecting = (picture) =>
+  runningVotersOf(picture).some(({ role }) => ['prospective', 'candidate'].includes(role));
+
 /**
  * Returns the index at which the last election with a winner began: at the action before it, or
  * else at its first request.

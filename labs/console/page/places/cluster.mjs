@@ -9,7 +9,7 @@ import { Orders } from '../cluster/orders.mjs';
 import { replicaTable } from '../cluster/replicas.mjs';
 import { LeaderPlace } from '../experiments/leader_place.mjs';
 import { plural, t, withCode } from '../labels.mjs';
-import { Changes, healthOf, nodesOf, partitionsOf, quorumOf } from '../model/cluster.mjs';
+import { Changes, healthOf, nodesOf, partitionsOf, successorsOf } from '../model/cluster.mjs';
 import { clock, number } from '../model/text.mjs';
 import { Chart, clusterChart } from '../parts/chart.mjs';
 import { LiveTimeline } from '../quorum/live_timeline.mjs';
@@ -83,7 +83,7 @@ class ClusterPlace {
     if (app.console.live) this.news ??= new News(app);
     const nodes = nodesOf(cluster, this.query.has('internal'));
     if (app.console.live) this.timeline ??= new LiveTimeline(app);
-    const quorum = quorumOf(this.isStale ? { ...cluster, quorum: null } : cluster, nodes);
+    const quorum = state.quorumOf(cluster, this.timeline?.now && state.present(this.timeline.now, this.timeline.clock_us));
     const canOrder = state.canControl;
     const others = (this.news?.traffic.flows ?? []).filter(({ topic }) => topic !== this.customers.tally?.topic);
     const brokers = nodes.filter(({ roles }) => roles !== 'controller');
@@ -94,7 +94,8 @@ class ClusterPlace {
         h('a', { href: '/cluster?experiment' }, `${t('Experiment: what is lost when the leader dies?')} →`)),
       nodesView(state, nodes, { quorum, timeline: this.timeline, orders: canOrder && this.orders,
                                   flows: [...this.customers.flows, ...others] }),
-      !app.console.drill && h('div', { class: 'activity' }, this.customers.view(brokers, canOrder && this.orders), this.news?.view(this.timeline?.steps)),
+      !app.console.drill && h('div', { class: 'activity' }, this.customers.view(brokers, canOrder && this.orders, { mayKill: this.mayKillLeader(brokers) }),
+        this.news?.view(this.timeline?.steps)),
       h('div', { class: 'partitions-head' }, h('h2', null, t('Partitions')), h('span', { class: 'soft' },
         withCode(t('Each has its own leader. A follower that is behind stays in the in-sync replicas (ISR) for about `replica.lag.time.max.ms`, or until the controller fences its broker.')))),
       h('div', { class: 'tools' }, this.choices(), canOrder && [this.orders.ofLinks(cluster.links), this.orders.status()]),
@@ -104,6 +105,14 @@ class ClusterPlace {
       this.chart.view(),
       !cluster.commands && !layouts.current && this.app.console.labs !== false &&
         h('p', { class: 'soft after' }, withCode(t('`./lab cluster 3` starts three nodes that this page can kill, pause and cut off.'))));
+  }
+
+  // Whether to suggest killing the customers' leader. The page's filter may hide their partition.
+  mayKillLeader(brokers) {
+    const { tally } = this.customers;
+    if (!tally || this.isStale) return false;
+    const partition = this.cluster.partitions.shown.find(({ topic }) => topic === tally.topic);
+    return partition ? successorsOf(partition, brokers).length > 0 : tally.replicas > 1 && brokers.every(({ is }) => is === 'up');
   }
 
   heading(nodes) {

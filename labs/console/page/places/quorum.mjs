@@ -7,7 +7,7 @@ import { guideView } from '../experiments/guide_view.mjs';
 import { script } from '../experiments/quorum_rounds.mjs';
 import { isContainer, perform } from '../experiments/requirements.mjs';
 import { t, withCode } from '../labels.mjs';
-import { nodesOf, quorumOf } from '../model/cluster.mjs';
+import { nodesOf } from '../model/cluster.mjs';
 import { leaderOf, withNodes } from '../model/quorum.mjs';
 import { copyable } from '../parts/copyable.mjs';
 import { meaningOfEpoch } from '../quorum/legend.mjs';
@@ -168,10 +168,7 @@ export default class QuorumPlace {
     const { step } = timeline;
     const told = step ?? timeline.shown.at(-1);
     const { cluster } = this.state;
-    const { isBad, sentence } =
-      cluster && !step
-        ? quorumOf(this.state.failure ? { ...cluster, quorum: null } : cluster, nodesOf(cluster, true))
-        : {};
+    const { isBad, sentence } = cluster && !step ? this.state.quorumOf(cluster, now) : {};
     const hasLeader = leaderOf(now) !== undefined;
     return [
       h(
