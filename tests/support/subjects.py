@@ -5,7 +5,7 @@ import re
 # For a folder or file, a pattern for the start of the ids of its tests. A folder also gets the rows above and below it.
 SUBJECTS = {
     "protocol": "conformance/|clients/|twin/",
-    "broker/client": "conformance/(tools_|silent_peers)",
+    "broker/client": "conformance/(tools_|silent_peers)|faults/silent_address",
     "broker/config": "conformance/.*(config|setting)|twin/setups",
     "broker/core/controller": "conformance/(membership|operating|quorum|replication)|faults/failover|twin/cluster/",
     "broker/core/coordinator": "conformance/.*(group|transaction|share)|clients/",
