@@ -4,7 +4,7 @@ MEANINGS_BY_SYMPTOM = {
     "A consumer gets nothing": {
         "started-at-end": (
             "The consumer started at the end of a partition that has records, and has received nothing since. It is a "
-            "problem if its group had no committed offset there."
+            "problem if its group had no committed offset there, or is a share group."
         ),
         "already-committed": "The group resumed at its committed offset, which is the end of the partition.",
         "unknown-topic": (
@@ -102,7 +102,7 @@ MEANINGS_BY_SYMPTOM = {
     "Another request is rejected": {
         "replication-factor": "A new topic needed more replicas than the cluster has brokers.",
         "not-authorized": "The authorizer denied a request. The diagnosis has the command that changes the ACLs.",
-        "join-rejected": "The coordinator refused a member, for example because of its assignor or session timeout.",
+        "join-rejected": "The coordinator refused a member, for example because of its assignor or the group's type.",
         "commit-rejected": "A commit failed, for example because its consumer was not a member of the group.",
         "member-fenced": "Two consumers use the same instance ID.",
         "topic-exists": "A client tried to create a topic that exists with a different number of partitions.",
