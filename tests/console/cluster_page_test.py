@@ -62,6 +62,25 @@ def test_lost_quorum_and_cut_links_are_named(console):
         expect(console.page.get_by_role("region", name=f"Node {number}")).to_contain_text(words)
 
 
+def test_silent_brokers_are_not_taken_for_an_election(console):
+    quorum = console.page.get_by_role("region", name="Quorum")
+    controller = node(3, roles="controller")
+    brokers = [dead(number) | {"roles": "broker"} for number in (1, 2)]
+    console.answers["/api/cluster"] = cluster(*brokers, controller, quorum=None, cluster_id="")
+    console.open("/cluster")
+    expect(quorum).to_contain_text("The console reaches no broker, so it cannot ask who leads the quorum.")
+    console.answers["/api/cluster"] = cluster(brokers[0], node(2, roles="broker"), controller, quorum=None)
+    expect(quorum).to_contain_text("No leader responds through the brokers.")
+    expect(quorum).not_to_contain_text(re.compile("electing|Without an active controller"))
+
+
+def test_a_move_has_no_percentage_while_the_leaders_log_end_is_unknown(console):
+    moving = replica(2, 30, None, in_sync=False, adding=True)
+    console.answers["/api/cluster"] = cluster(dead(1), node(2), shown=[partition(1, replica(1, None, None), moving)])
+    console.open("/cluster")
+    expect(cells(console.page).nth(1)).to_have_text("→ moves here end offset 30")
+
+
 def test_quorum_that_may_not_be_described_is_not_called_lost(console):
     console.answers["/api/cluster"] = cluster(
         node(1, rack=MARKUP),

@@ -1,6 +1,7 @@
 """The guide beside the nodes of the compose files, with chosen answers. The console cannot act on those nodes."""
 
 import itertools
+import json
 import re
 
 import pytest
@@ -9,15 +10,17 @@ from experiment_page import button
 from playwright.sync_api import expect
 
 TALLY = {
-    **dict.fromkeys(["waiting", "refused", "lost", "repeated", "read", "unread"], 0),
+    **dict.fromkeys(["waiting", "refused", "lost", "repeated", "unread"], 0),
     **{"state": "ordering", "topic": "orders", "acks": "1", "replicas": 2, "min_in_sync": 1, "problem": ""},
-    **{"acknowledged": 200, "leader": 1},
+    **{"acknowledged": 200, "read": 150, "leader": 1},
 }
 
 
-def two_brokers(dead=None, has_controller=True):
+def two_brokers(dead=None, has_controller=True, leader=1, copied=150):
     brokers = [node(number, host=f"kafka{number}") for number in (1, 2) if number != dead]
-    answer = cluster(*brokers, commands=False, links=[])
+    replicas = [replica(leader, 200), replica(3 - leader, copied, 200 - copied)]
+    shown = [partition(leader, *replicas, topic="orders", epoch=leader - 1)]
+    answer = cluster(*brokers, commands=False, links=[], shown=shown)
     answer["absent"] = [node(dead, host=f"kafka{dead}", state=None, answers=False, fenced=True)] if dead else []
     answer["quorum"] |= {"leader": 3, "voters": [{"id": 3, "host": "controller", "port": 9093}]}
     return answer if has_controller else answer | {"quorum": None, "last_quorum": answer["quorum"]}
@@ -63,6 +66,61 @@ def test_the_guide_shows_each_command_and_waits_for_its_effect(console, guide, l
     expect(guide).to_contain_text(f"the cluster lost {lost} acknowledged orders")
     expect(guide.locator(".incorrect")).to_have_count(marks)
     assert [path for path, _ in console.asked_with("POST")] == ["/api/customers/start", "/api/customers/stop"]
+
+
+def test_a_round_names_a_follower_that_does_not_copy_and_restarts_after_the_repair(console, guide):
+    console.answers["/api/cluster"] = two_brokers(copied=0)
+    console.answers["/api/customers"] = TALLY | {"acknowledged": 0, "read": 0, "waiting": 500, "refused": 9}
+    expect(guide).to_contain_text("The follower on node 2 does not copy the orders: it is 200 behind.")
+    expect(guide).to_contain_text("docker network connect")
+    expect(guide.locator("pre")).to_have_count(0)
+    console.answers |= {"/api/cluster": two_brokers(), "/api/customers": TALLY | {"refused": 9}}
+    expect(guide).to_contain_text("The producer has already given up on orders. The round did not plan that")
+
+
+def open_at(console, progress, cluster_answer, tally):
+    console.answers["/api/console"] |= {"labs": False, "bootstrap": "kafka1:9092,kafka2:9092"}
+    console.answers |= {"/api/cluster": cluster_answer, "/api/customers": TALLY | tally}
+    console.page.add_init_script(f"sessionStorage.setItem('leader-experiment-progress', '{json.dumps(progress)}')")
+    console.open("/cluster?experiment")
+    return console.page.get_by_role("region", name="Experiment")
+
+
+@pytest.mark.parametrize(
+    "was_copying, unread, words", [(False, 0, "had copied no order"), (True, 5, "the lost orders are unknown")]
+)
+def test_a_round_that_cannot_show_a_loss_does_not_report_none(console, was_copying, unread, words):
+    notes = {"stage": 7, "topic": "orders", "isStopped": True, "wasCopying": was_copying}
+    progress = {"isRunning": True, "round": 1, "prediction": 0, "notes": notes}
+    guide = open_at(console, progress, two_brokers(leader=2), {"state": "finished", "acks": "all", "unread": unread})
+    expect(guide).to_contain_text(words)
+    expect(guide).to_contain_text("another course than planned")
+    expect(guide).not_to_contain_text("lost 0")
+
+
+OWN = {"min_in_sync": 0, "acks": "all", "idempotent": True}
+
+
+def test_the_task_asks_for_one_kill_and_only_while_a_follower_can_take_over(console):
+    task = open_at(console, {"isFinished": True}, two_brokers(), OWN)
+    lesson = task.locator(".lesson")
+    for answer, leader, words in [
+        (two_brokers(dead=2), 1, "node 2 is not running"),
+        (two_brokers(dead=1), 1, "the controller has not replaced it yet"),
+        (two_brokers(dead=1, leader=2), 2, "Stop the customers to count"),
+    ]:
+        console.answers |= {"/api/cluster": two_brokers(), "/api/customers": TALLY | OWN}
+        expect(lesson).to_contain_text("docker kill kafka1")
+        console.answers |= {"/api/cluster": answer, "/api/customers": TALLY | OWN | {"leader": leader}}
+        expect(task).to_contain_text(words)
+        expect(lesson).not_to_contain_text("kill", ignore_case=True)
+
+
+def test_the_task_is_not_solved_without_an_order(console):
+    nothing = OWN | {"state": "finished", "acknowledged": 0, "read": 0}
+    task = open_at(console, {"isFinished": True}, two_brokers(leader=2), nothing)
+    expect(task).to_contain_text("Not yet: no order was acknowledged")
+    expect(task.locator(".lesson")).to_contain_text("The consumer has read no order")
 
 
 def test_killing_the_follower_interrupts_the_round(console, guide):

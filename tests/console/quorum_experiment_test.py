@@ -142,7 +142,7 @@ def solve_the_task(page, folder):
     missed = max(records_on_disk(folder, other)) + 1
     wait_until(lambda: high_watermark() > missed, "the dead node has missed a record", interval=0.2)
     press(leader, "Kill")
-    expect(task_state(page)).to_contain_text("Not yet: the quorum has no leader", **SLOW)
+    expect(task_state(page)).to_contain_text("Not yet: the recording shows no leader", **SLOW)
     with page.expect_response("**/api/cluster/revive", **SLOW):
         press(other, "Restart")
     expect(task_state(page)).to_contain_text(f"Solved: node {wanted} leads", **SLOW)

@@ -138,7 +138,7 @@ def test_two_brokers_that_lab_did_not_start(tmp_path, new_page, kind):
             cluster[1].process.send_signal(signal.SIGCONT)
         expect(cells(page).first).to_have_text("in sync end offset 15")
         cluster[100].kill()
-        expect(quorum).to_contain_text("No leader responds")
+        expect(quorum).to_contain_text("No leader responds through the brokers")
         expect(cells(page).last).to_contain_text("leader end offset 15")
         cluster.kill()
 
