@@ -42,7 +42,8 @@ export function answersForm(editor, { wrong_answers: wrong, starter_comments: co
   const file = fileOf(editor);
   if (!file) return undefined;
   // The file is in English if the learner started the lab in English.
-  const translated = Object.entries(comments).reduceRight((text, [english, own]) => text.replaceAll(english, () => own), file.text);
+  const translated = (/** @type {string} */ line) =>
+    Object.entries(comments).reduceRight((text, [english, own]) => text.replaceAll(english, () => own), line);
   /** @type {(entry: Entry) => unknown} */
   const field = ({ key, line, value, text, choices }) => {
     const write = (/** @type {string} */ answer) => {
@@ -81,6 +82,6 @@ export function answersForm(editor, { wrong_answers: wrong, starter_comments: co
     'section',
     { key: answers_file, class: 'question' },
     h('p', { class: 'question-status' }, t('Answers are saved in {}', answers_file)),
-    entriesIn(translated.split('\n')).map(field),
+    entriesIn(file.text.split('\n').map(translated)).map(field),
   );
 }
