@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 from drill_steps import button
 from fake_console import FakeConsole
+from lab_page import BLUE_BUTTON, click_blue_button
 from playwright.sync_api import expect
 from topics import Topic
 
@@ -24,11 +25,13 @@ DRILLS = {
 RUNNING: Json = {
     "state": "running",
     "name": "lima",
+    "complaint": "not-shipped",
     "seed": 4711,
     "title": "Orders are not shipped",
     "ticket": f"Customers wait for `orders[2]`. {MARKUP}",
     "task": "Ship every order once.",
     "rules": ["See [the ISR](notes/isr.md), [lab 21](labs/21_dead_letters/README.md) and [this](javascript:x)."],
+    "folded_rules": [],
     "ends_course": False,
     "folder": ".lab/drill",
     "metrics": ["http://127.0.0.1:9592/metrics"],
@@ -80,7 +83,33 @@ def test_a_running_drill_shows_its_texts_as_text_and_the_shops_numbers(console: 
     assert links == ["/notes/isr.md", "/lab/21"]
     numbers = ["1,240 orders confirmed", "0 stuck at checkout", "! 386 waiting to be shipped"]
     expect(page.locator(".shop-numbers p")).to_have_text(numbers)
-    expect(page.locator(".plain.strong")).to_have_text(["Check"])
+
+
+def test_the_blue_button_leads_to_the_evidence_before_the_check(console: FakeConsole, status: Json) -> None:
+    status |= {"rules": ["Lose no order.", "Keep the quota."], "folded_rules": ["Keep the quota."]}
+    console.answers["/api/drill/services/shipping/logs"] = {"lines": ["ERROR cannot parse an order"]}
+    console.open("/drill")
+    page = console.page
+    expect(page.locator(".drill-rules li:visible")).to_have_text(["Lose no order."])
+    page.get_by_text("Leave the other topics").click()
+    expect(page.get_by_text("Keep the quota.")).to_be_visible()
+    click_blue_button(page, "Read the log of shipping")
+    expect(page.locator(".service-log")).to_contain_text("cannot parse")
+    expect(page.locator(BLUE_BUTTON)).to_have_attribute("href", "/cluster")
+    page.evaluate("addEventListener('click', (event) => event.preventDefault(), true)")  # stay on this page
+    click_blue_button(page, "Look at the cluster")
+    expect(page.locator(BLUE_BUTTON)).to_have_text(["Check"])
+
+
+def test_the_blue_button_after_a_pass_ends_the_drill(console: FakeConsole, status: Json) -> None:
+    status["last_check"] = {"verdict": "passed", "headline": "Passed", "findings": [], "advice": ""}
+    answer_with_change(console, "end", status, state="none")
+    console.open("/drill")
+    blue = console.page.locator(BLUE_BUTTON)
+    address = blue.get_attribute("href")
+    blue.click()
+    console.page.wait_for_url(f"**{address}")
+    assert ("/api/drill/end", {}) in posted(console)
 
 
 def test_hints_come_one_by_one_and_the_review_only_after_giving_up(console: FakeConsole, status: Json) -> None:

@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from support import nodes
+from support.clusters import wait_until
 from support.course_console import REFERENCE, CourseConsole
 from support.folders import ROOT
 from support.lab_script import Lab
@@ -57,7 +58,11 @@ def type_file(page, text):
     page.locator(".code-area > *").click()
     page.keyboard.press("Control+a")
     page.keyboard.insert_text(text)
-    expect(editor(page).get_by_role("status")).to_have_text("Not saved")
+
+
+def hold_back_files(page):
+    """Keeps the page from reading and saving files, as if the next look at them were not due yet."""
+    page.route("**/files", lambda route: route.abort())
 
 
 def test_from_lab_up_through_a_first_message_to_two_passed_labs(lab, page):
@@ -144,19 +149,104 @@ def test_neither_editor_overwrites_the_others_change(has_codemirror, tmp_path, p
         type_file(page, "one\ntwo\n")
         open_result(page)
         page.get_by_role("link", name="Task").click()
-        button(page, "Save").click()
+        wait_until(lambda: run.read_bytes() == b"one\r\ntwo\r\n", "the text to be saved")
         expect(editor(page).get_by_role("status")).to_have_text("Saved")
-        assert run.read_bytes() == b"one\r\ntwo\r\n"
 
         for choice, kept in (("Take the text on the disk", "theirs 1"), ("Keep my text", "mine")):
+            hold_back_files(page)
             type_file(page, "mine")
             run.write_text("theirs 1" if kept != "mine" else "theirs 2")
-            page.keyboard.press("Control+s")
+            page.unroute("**/files")
             expect(editor(page).get_by_role("alert")).to_contain_text("run was changed outside this page")
+            with page.expect_response(lambda response: response.status == 409):
+                page.keyboard.press("Control+s")
             assert run.read_text().startswith("theirs")
             button(page, choice).click()
             expect(editor(page).get_by_role("status")).to_have_text("Saved")
             assert run.read_text() == kept
+
+
+def test_text_is_saved_unasked_also_when_its_tab_is_closed(tmp_path, page):
+    with CourseConsole(tmp_path) as course:
+        course.order("start")
+        run = course.folder / "run"
+        page.goto(f"{course.address}/lab/01?token={course.token}")
+        with page.expect_response(lambda response: response.request.method == "POST"):
+            type_file(page, "first")
+        assert run.read_text() == "first"
+        expect(editor(page).get_by_role("status")).to_have_text("Saved")
+        page.on("dialog", lambda dialog: pytest.fail(f"the page asks: {dialog.type}"))
+        page.keyboard.type("!")
+        page.close(run_before_unload=True)
+        wait_until(lambda: run.read_text() == "first!", "the last key to be saved")
+
+
+def test_a_save_that_meets_an_outside_change_overwrites_nothing(tmp_path, page):
+    with CourseConsole(tmp_path) as course:
+        course.order("start")
+        run = course.folder / "run"
+
+        def change_before_a_save(route):
+            if route.request.method == "POST":
+                run.write_text("theirs")
+            route.continue_()
+
+        page.goto(f"{course.address}/lab/01?token={course.token}")
+        page.route("**/files", change_before_a_save)
+        type_file(page, "mine")
+        expect(editor(page).get_by_role("alert")).to_contain_text("run was changed outside this page")
+        assert run.read_text() == "theirs"
+        expect(page.locator(".CodeMirror")).to_contain_text("mine")
+
+
+def test_a_running_program_gets_no_half_typed_text(tmp_path, page):
+    with CourseConsole(tmp_path) as course:
+        course.write("sleep 100")
+        run = course.folder / "run"
+        page.goto(f"{course.address}/lab/01?token={course.token}")
+        button(page, "Grade").click()
+        expect(button(page, "Stop")).to_be_visible()
+        type_file(page, "half")
+        for _ in range(2):  # each look at the files is followed by a save, if one is allowed
+            page.wait_for_event("response", lambda response: response.url.endswith("/01/files"))
+        assert "sleep 100" in run.read_text()
+        button(page, "Stop").click()
+        expect(editor(page).get_by_role("status")).to_have_text("Saved")
+        assert run.read_text() == "half"
+
+
+def test_a_file_is_added_renamed_and_deleted(tmp_path, page):
+    def name_it(name, *buttons):
+        page.once("dialog", lambda dialog: dialog.accept(name))
+        for each in buttons:
+            button(page, each).click()
+
+    menu = "Rename or delete the file"
+    with CourseConsole(tmp_path) as course:
+        course.order("start")
+        given = {file.name: file.read_text() for file in course.folder.iterdir()}
+        page.goto(f"{course.address}/lab/01?token={course.token}")
+        name_it("README.md", "Add a file")
+        expect(page.locator(".error-bar")).to_contain_text(re.compile("has a file README.md already.*another name"))
+        name_it(".hidden", "Add a file")
+        expect(editor(page)).to_contain_text(".hidden is in your folder, but this editor does not show")
+        name_it("notes.txt", "Add a file")
+        expect(editor(page).get_by_label("notes.txt", exact=True)).to_be_attached()
+        type_file(page, "mine")
+        name_it("run", menu, "Rename notes.txt")
+        expect(page.locator(".error-bar")).to_contain_text("has a file run already")
+        name_it("more/ideas.txt", menu, "Rename notes.txt")
+        expect(button(page, "ideas.txt")).to_have_attribute("aria-pressed", "true")
+        assert (course.folder / "more/ideas.txt").read_text() == "mine"
+
+        page.once("dialog", lambda dialog: dialog.dismiss())
+        button(page, menu).click()
+        button(page, "Delete more/ideas.txt").click()
+        assert (course.folder / "more/ideas.txt").exists()
+        name_it("", menu, "Delete more/ideas.txt")
+        expect(button(page, "ideas.txt")).to_have_count(0)
+        left = {file.name: file.read_text() for file in course.folder.rglob("*") if file.is_file()}
+        assert left == given | {".hidden": ""}
 
 
 @pytest.mark.parametrize("has_codemirror", [True, False])
@@ -187,6 +277,11 @@ def test_a_pasted_example_stays_in_its_function(has_codemirror, tmp_path, page):
         assert pasted(start) == start + example, "on the empty line below the TODO"
         assert pasted(start, "ArrowLeft") == f"{start}{example}\n", "at the end of the TODO"
         assert pasted(start + "    pass", *["ArrowLeft"] * 8) == f"{start}{example}\n    pass", "before a line"
+        for todo in ("pass  # TODO: x", "# TODO x\n    #   y", "// TODO 2: x\n    // y", "/* TODO: x\n     * y */"):
+            marked = f"def write(names):\n    {todo}"
+            for keys in ([], ["ArrowLeft"], ["Control+Home", "ArrowDown", "End"]):
+                assert pasted(marked, *keys) == f"{marked}\n{example}", (todo, keys)
+            assert pasted(f"{marked}\n\ndef read():", "Home", "ArrowUp") == f"{marked}\n{example}\ndef read():", todo
 
         page.evaluate("navigator.clipboard.writeText('one()\\n    two()')")
         assert pasted(start + "    ") == start + "    one()\n    two()", "code that has its indentation already"

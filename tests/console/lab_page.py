@@ -39,6 +39,15 @@ def click_blue_button(page, name):
     blue.click()
 
 
+def answer_open_questions(page):
+    """Chooses the first answer of each question that the step shows, as long as one is open."""
+    open_choices = region(page, "Step").locator(".question.unanswered .choice:visible")
+    while open_choices.count():
+        with page.expect_response("**/answer"):
+            open_choices.first.click()
+        expect(region(page, "Step").locator("[aria-busy=true]")).to_have_count(0)
+
+
 def take_to_pass(page, lab):
     """Takes a lab that was just started in Python through its steps, with the edits of its author/steps.toml."""
     [folder] = ROOT.glob(f"labs/{lab}_*")
@@ -50,6 +59,8 @@ def take_to_pass(page, lab):
         for old, new in step.get("edits", []):
             name = next((name for name, text in starter.items() if old in text), "main.py")
             replace_in_editor(page, name, old, new)
+        expect(region(page, "Step")).to_contain_text(f"Step {number} of")
+        answer_open_questions(page)
         click_blue_button(page, "Grade")
         is_last = number == len(steps)
         done = f"You have passed lab {lab}" if is_last else f"Step {number} is done"

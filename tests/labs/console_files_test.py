@@ -156,3 +156,23 @@ def test_past_a_limit_the_reason_is_named(course):
     for number in range(40):
         (course.folder / f"more{number}").touch()
     assert ask(course, "GET")["omitted"] == 3
+
+
+def test_a_file_is_renamed_or_deleted_only_in_the_version_that_the_page_has(course):
+    def delete(name, version, **headers):
+        headers = {"Authorization": f"Bearer {course.token}"} | headers
+        return course.ask("DELETE", f"{FILES}?name={name}&version={version}", **headers).status
+
+    old = save(course, "mine.txt", "old")["version"]
+    new = save(course, "mine.txt", "new")["version"]
+    before = files(course)
+    for name, version, status in (("other.txt", old, 409), ("run", new, 409), ("../out.txt", new, 403)):
+        ask(course, "POST", {"name": "mine.txt", "version": version, "new_name": name}, status)
+    assert [delete("mine.txt", old), delete("mine.txt", ""), delete("absent.txt", "")] == [409, 409, 404]
+    assert delete("mine.txt", new, Authorization="") == 401
+    assert files(course) == before
+
+    ask(course, "POST", {"name": "mine.txt", "version": new, "new_name": "notes/mine.txt"})
+    assert files(course)["notes/mine.txt"]["text"] == "new"
+    assert delete("notes/mine.txt", new) == 200
+    assert files(course).keys() == before.keys() - {"mine.txt"}

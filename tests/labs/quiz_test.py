@@ -29,6 +29,7 @@ kind = "explain"
 text = "Why is it empty?"
 choices = [{ text = "Expired", why = "Not so soon." }, { text = "No writes", why = "None came.", correct = true }]
 """
+LOOK = QUESTIONS.split("\n\n")[0].replace('"predict"', '"look"')
 FIRST_STEP = (
     'kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --create --topic cities --partitions 1 --replication-factor 1'
 )
@@ -49,7 +50,7 @@ def said(course, *words, typed=""):
     return done.stdout + done.stderr
 
 
-def test_a_prediction_is_explained_after_its_step_and_can_be_repeated(course):
+def test_a_prediction_is_explained_after_its_step_and_is_not_asked_again(course):
     assert "./lab quiz 01: predict step 1" in said(course, "start", "01")
     assert "Сколько партиций?" in said(course, "quiz", "--lang", "ru")
     asked = said(course, "quiz", typed="3\nmany\n2\n")
@@ -69,9 +70,58 @@ def test_a_prediction_is_explained_after_its_step_and_can_be_repeated(course):
     assert "No row of this run" in said(course, "replay", "01", "--rows", "Abort")
     assert "FAIL  01" in said(course, "grade"), "the second run made no progress"
 
-    assert "partitions?" not in said(course, "quiz", typed="2\n")
-    assert "prediction was correct" in said(course, "quiz", typed="1\n")
+    wrong = said(course, "quiz", typed="1\n")
+    assert "partitions?" not in wrong and "not correct" in wrong and "To repeat" in wrong, wrong
+    again = said(course, "quiz", typed="2\n")
+    assert "partitions?" not in again and "That is correct" in again, again
     assert said(course, "quiz").startswith("Questions answered: 2 of 2.\nContinue with step 2")
+
+
+def test_a_skipped_prediction_never_appears_after_its_run(course):
+    def offered():
+        return [question["id"] for question in course.json("GET", "/api/labs/01")["questions"]]
+
+    course.write(FIRST_STEP)
+    assert offered() == ["before"]
+    said(course, "grade")
+    assert offered() == ["after"] and "partitions?" not in said(course, "quiz")
+    course.order("answer", question="before", choice=0, status=404)
+    assert "Questions answered: 1 of 1." in said(course, "quiz", typed="2\n")
+    course.write(FIRST_STEP.replace("--partitions 1", "--partitions 2"))
+    assert "Step 1 no longer works" in said(course, "grade") and "before" not in offered()
+
+
+def test_a_look_is_asked_after_its_run_and_a_wrong_answer_finishes_the_step(course):
+    (course.lab / "questions.toml").write_text(LOOK)
+    course.write(FIRST_STEP)
+    assert "partitions?" not in said(course, "quiz")
+    graded = said(course, "grade")
+    for words in ("Step 1: look at your run", "? 1. ", "→ 2. ", "To finish step 1, answer its question"):
+        assert words in graded and "is done" not in graded, graded
+    asked = said(course, "quiz", typed="2\n")
+    assert asked.index("./lab replay 01-") < asked.index("partitions?") < asked.index("Nobody adds one."), asked
+    graded = said(course, "grade")
+    assert "✓ 1. " in graded and "To finish" not in graded, graded
+
+    (course.lab / "questions.toml").write_text("")
+    [stored] = course.json("GET", "/api/labs/01")["questions"]
+    assert (stored["kind"], stored["chosen"]) == ("look", 1)
+
+
+def test_a_skipped_look_holds_up_neither_a_later_step_nor_the_pass(course):
+    (course.lab / "questions.toml").write_text(LOOK)
+    course.write(REFERENCE.replace("--from-beginning", ""))
+    graded = said(course, "grade")
+    assert "Step 2 is done" in graded and "✓ 1. " in graded and "(Step 1 has an unanswered" in graded, graded
+    course.write(REFERENCE)
+    graded = said(course, "grade")
+    assert "PASS  01" in graded and "To finish" not in graded, graded
+
+
+def test_no_step_is_announced_beside_a_crash(course):
+    course.write(f"{FIRST_STEP}\nexit 3")
+    graded = said(course, "grade")
+    assert "✓ 1. " in graded and "FAIL  01" in graded and "Step 1 is done" not in graded, graded
 
 
 def test_an_answer_survives_ids_and_new_words_and_stays_with_a_retired_question(course):
@@ -119,7 +169,7 @@ def test_a_finished_step_keeps_its_tick_and_its_open_question_is_named(course):
     graded = said(course, "grade")
     assert "✓ 1. " in graded and f"\n{legend}\n\n" in graded, graded
     assert "(В шаге 1 есть вопрос" in said(course, "grade", "--lang", "ru")
-    said(course, "quiz", typed="1\n2\n")
+    said(course, "quiz", typed="2\n")
     graded = said(course, "grade")
     assert "✓ 1. " in graded and legend not in graded, graded
 

@@ -222,6 +222,19 @@ TEST(Steps, ARunUndoesOnlyTheStepThatItContradicts) {
   EXPECT_EQ(ticks_after("13", {"step_3", "step_1", "step_3"}), "+++.");
 }
 
+TEST(Steps, ARepairKeepsOnlyTheLaterTicksThatItsRunShows) {
+  using enum StepState;
+  Verdict crash = verdict_on("04", "step_1");
+  crash.ending = Ending::Crashed;
+  for (Finding& finding : crash.findings) {
+    finding.final = false;
+  }
+  EXPECT_EQ(states_after(steps_of_lab("04"), crash, {Done, Done, Todo}),
+            (std::vector{Done, Done, Todo}));
+  EXPECT_EQ(states_after(steps_of_lab("04"), crash, {Broken, Done, Todo}),
+            (std::vector{Done, Todo, Todo}));
+}
+
 TEST(Steps, ARuleThatAStepNeedNotReachStillBelongsToIt) {
   EXPECT_EQ(ticks_after("12", {"mistake_one_id"}).at(1), '.');
   EXPECT_EQ(ticks_after("12", {"step_2", "mistake_one_id"}).at(1), 'x');

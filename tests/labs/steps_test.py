@@ -27,6 +27,10 @@ def predictions_of(folder):
     return [question for question in questions_of(folder) if question["kind"] == "predict"]
 
 
+def questions_about_runs(folder):
+    return [question for question in questions_of(folder) if question["kind"] in ("predict", "look")]
+
+
 def correct_choice(question):
     [choice] = [choice for choice in question["choices"] if choice.get("correct")]
     return choice
@@ -47,7 +51,7 @@ def page_of(state, lab):
 
 @pytest.mark.parametrize("folder, lab", WITH_STEPS, ids=[lab["id"] for _, lab in WITH_STEPS])
 def test_the_run_of_a_step_shows_what_its_question_predicts(folder, lab, tmp_path):
-    for question in predictions_of(folder):
+    for question in questions_about_runs(folder):
         check_prediction(question, stored_runs.restore(tmp_path, lab["id"], f"step_{question['step']}"), tmp_path)
 
 
@@ -183,7 +187,9 @@ def test_no_text_sends_a_learner_to_the_raw_evidence(folder):
 @pytest.mark.parametrize("folder", [one for one, lab in WITH_STEPS if lab["id"] != "26"], ids=lambda one: one.name)
 def test_a_lab_has_questions_and_a_run_for_each_prediction(folder):
     questions, graded = questions_of(folder), [step["step"] for step in steps_of(folder)]
-    assert 2 <= len(questions) <= 4 and predictions_of(folder)
+    looks = [question for question in questions if question["kind"] == "look"]
+    assert 2 <= len(questions) - len(looks) <= 4 and predictions_of(folder)
+    assert len({look["step"] for look in looks}) == len(looks), "a step asks once about its run"
     assert (questions[-1]["kind"], questions[-1]["step"]) == ("explain", graded[-1])
-    for question in predictions_of(folder):
+    for question in questions_about_runs(folder):
         assert question["step"] in graded and correct_choice(question)["check"], question["id"]
