@@ -146,7 +146,7 @@ def finding(rule, outcome, **fields):
     frames = [int(frame) for frame in re.findall(r"frame (\d+)", fields.get("saw", ""))]
     linked = {name: [int(part) if place % 2 else part
                      for place, part in enumerate(re.split(r"(?<=frame )(\d+)", fields.get(name, usual)))]
-              for name, usual in (("saw", "all of them"), ("fault", ""))}
+              for name, usual in (("saw", "all of them"), ("fault", ""), ("advice", ""))}
     return {"frames": frames, "rule": rule, "outcome": outcome, "sentence": "a retry must not append twice",
             "headline": "2 records are repeated in payments", "linked": linked,
             "expected": "each payment once", "saw": "all of them", "fault": "", "advice": "",

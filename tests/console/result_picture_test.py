@@ -84,7 +84,7 @@ def test_a_pass_shows_both_replicas_complete_and_explains_a_wrong_prediction(cou
     expect(region(page, "Done")).to_contain_text("you predicted that one broker alone accepts payments")
     shown = region(page, "Picture of the run")
     for node in (1, 2):
-        expect(row(shown, f"node {node}").get_by_role("listitem").last).to_contain_text("29afternoon")
+        expect(row(shown, f"broker {node}").get_by_role("listitem").last).to_contain_text("29afternoon")
     expect(shown.locator(".bad, .mark")).to_have_count(0)
 
 

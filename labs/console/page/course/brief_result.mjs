@@ -2,7 +2,7 @@
 import { t } from '../labels.mjs';
 import { hasFailed, programFacts, verdict } from '../parts/verdict.mjs';
 import { h } from '../view.mjs';
-import { findingView } from './finding_view.mjs';
+import { findingView, sawView } from './finding_view.mjs';
 import { folding } from './folding.mjs';
 import { headline, readingFor, stepAfter } from './result.mjs';
 import { runPicture, showsSomething } from './run_picture.mjs';
@@ -44,6 +44,11 @@ const foldedReasons = (key, summary, player, lab) =>
 /** @type {(player: any) => any} */
 const findingOf = ({ run, rule }) => run.findings.find((/** @type {{ rule: string }} */ each) => each.rule === rule);
 
+// Whether the step on the screen asks the learner about the problem that its run shows.
+/** @type {(place: LabPlace, lab: Lab) => boolean} */
+const isLookedAt = ({ cursor }, lab) =>
+  lab.questions.some(({ kind, step }) => kind === 'look' && step === cursor.current(lab));
+
 // The first rule that fails belongs to a later step, so the result leads with what the current step lacks.
 /** @type {(lab: Lab, player: any) => unknown} */
 const unfinishedView = (lab, player) =>
@@ -67,7 +72,11 @@ function verdictView(place, lab, player) {
       isRuleReached && foldedReasons(judged.run, t('What the grader expected'), player, lab),
     );
   }
-  if (kind === 'finished') return headline('', t('Your run'));
+  if (kind === 'finished') {
+    return isLookedAt(place, lab) && finding
+      ? headline('', t('Your run: {}.', finding.headline), sawView(finding))
+      : headline('', t('Your run'));
+  }
   if (kind === 'later-step') return unfinishedView(lab, player);
   const link = errorLink(place, judged);
   const facts = [programFacts(judged, !link), link && h('p', { class: 'happened' }, link)];
@@ -93,8 +102,10 @@ export function briefResult(place, lab) {
   const isReplaying = hasRequests && result.replayed === id;
   const hasPicture = isReplaying || (hasRequests && kind !== 'own-error' && showsSomething(player.run));
   const hasReasons = kind === 'rule' || kind === 'next-step';
-  const isUnexplained = !ended?.first_error.text || ended.ending === 'did-not-compile';
-  const needsOutput = kind === 'own-error' ? isUnexplained && !(ended && errorLink(place, ended)) : Boolean(own?.trial);
+  const isExplained = hasReasons || (kind === 'finished' && isLookedAt(place, lab));
+  const lacksErrorLine = !ended?.first_error.text || ended.ending === 'did-not-compile';
+  const needsOutput =
+    kind === 'own-error' ? lacksErrorLine && !(ended && errorLink(place, ended)) : Boolean(own?.trial);
   const replay = (/** @type {boolean} */ isOn) => {
     result.replayed = isOn ? (id ?? '') : '';
     place.app.redraw();
@@ -108,7 +119,7 @@ export function briefResult(place, lab) {
     {
       // A new run has a new key, so its result starts scrolled to the top.
       key: `result ${own?.began_ms}`,
-      class: `under-editor ${hasReasons ? 'with-reasons' : ''} ${isReplaying ? 'replaying' : ''}`,
+      class: `under-editor ${isExplained ? 'with-reasons' : ''} ${isReplaying ? 'replaying' : ''}`,
       onclick,
     },
     h(
@@ -121,7 +132,7 @@ export function briefResult(place, lab) {
           ? failureView(place, own.trial)
           : result.undecided(own, id),
     ),
-    hasPicture && runPicture(player, hasReasons ? findingOf(player) : undefined, isReplaying),
+    hasPicture && runPicture(player, isExplained ? findingOf(player) : undefined, isReplaying),
     !result.requested &&
       h(
         'div',

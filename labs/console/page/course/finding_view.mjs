@@ -19,20 +19,28 @@ export function withoutFrames(parts) {
 }
 
 /**
+ * Draws only what the grader saw, without the advice that would answer a question about it.
+ * @type {(finding: any) => unknown}
+ */
+export const sawView = (finding) =>
+  h('dl', { class: 'reasons' }, fact(t('Saw'), withoutFrames(finding.linked.saw) || finding.saw));
+
+/**
  * Draws a finding. `isTask` means that the learner has not tried this step yet, so nothing was expected of the program.
  * @type {(finding: any, player: any, options: { hidesFix: boolean, isTask?: boolean }) => unknown[]}
  */
 export function findingView(finding, player, { hidesFix, isTask = false }) {
   const saw = withoutFrames(finding.linked.saw);
+  const hint = adviceOf({ ...finding, advice: withoutFrames(finding.linked.advice) || finding.advice }, hidesFix);
   return [
     isTask
-      ? h('dl', { class: 'reasons' }, fact(t('So far'), saw), fact(t('Hint'), adviceOf(finding, hidesFix)))
+      ? h('dl', { class: 'reasons' }, fact(t('So far'), saw), fact(t('Hint'), hint))
       : h(
           'dl',
           { class: 'reasons' },
           fact(t('Expected'), finding.expected),
           fact(t('Saw'), saw),
-          fact(t('Hint'), adviceOf(finding, hidesFix)),
+          fact(t('Hint'), hint),
         ),
     finding.bytes && h('pre', { class: 'bytes' }, finding.bytes),
     folding(

@@ -46,7 +46,8 @@ export function readingFor({ id, texts, reading }, rule) {
 
 // The step that follows the one which this run completed. A run that repaired a step leads to the first open one.
 /** @type {(lab: Lab, run: string) => number} */
-export const stepAfter = (lab, run) => Math.max(lab.step_runs[run] ?? 0, run === lab.runs[0]?.id ? lab.steps_done : 0) + 1;
+export const stepAfter = (lab, run) =>
+  Math.max(lab.step_runs[run] ?? 0, run === lab.runs[0]?.id ? lab.steps_done : 0) + 1;
 
 /** @type {(lab: Lab, player: any) => unknown} */
 function verdictOfStep(lab, player) {
@@ -68,12 +69,13 @@ function trialView(trial) {
     isBad ? '✕' : '▸',
     capitalized(trial.ending_text) || t('This run has no verdict'),
     programFacts(trial),
-    !isBad && h('p', { class: 'happened soft' }, t('Run injects no faults and checks no steps. Grade does.')),
+    !isBad &&
+      h('p', { class: 'happened soft' }, t('Run only starts your program. Grade also tests it, and ticks the steps.')),
   );
 }
 
 /** @type {(progress: import('./types.mjs').Progress) => unknown} */
-const progressView = ({ checks, awaited, cause, completed_step: step }) => [
+const progressView = ({ checks, reached, awaited, cause, completed_step: step }) => [
   step
     ? h(
         'p',
@@ -81,6 +83,7 @@ const progressView = ({ checks, awaited, cause, completed_step: step }) => [
         t('Step {} is done. The run continues with the later steps, but you may stop it.', step),
       )
     : undefined,
+  reached && h('p', { class: 'happened' }, `${capitalized(reached)}.`),
   awaited && h('p', { class: 'happened' }, t('Waiting for: {}', awaited)),
   cause && h('p', { class: 'happened' }, h('b', null, t('Likely cause: {}', cause))),
   checksView(checks.map(({ text, met }) => ({ text, state: met ? 'met' : 'not-reached' }))),

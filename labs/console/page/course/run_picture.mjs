@@ -1,6 +1,7 @@
 // The picture of a run below its result: the records that the result is about, at one named moment. A
 // replay has a slider through the run.
-import { plural, t } from '../labels.mjs';
+import { plural, shownLanguage, t } from '../labels.mjs';
+import { byTopic, partsOf, picturedIn, topicsOf } from '../model/result_parts.mjs';
 import {
   cellOf,
   commonEnd,
@@ -14,8 +15,9 @@ import { number } from '../model/text.mjs';
 import { logPicture } from '../parts/log_picture.mjs';
 import { rowsOf } from '../parts/talk.mjs';
 import { who } from '../parts/who.mjs';
-import { picturedIn, pictures } from '../pictures/pictures.mjs';
-import { quorumAtCursor } from '../quorum/in_recording.mjs';
+import { figure } from '../pictures/pictures.mjs';
+import { replicasTable } from '../pictures/replicas.mjs';
+import { quorumAt, quorumAtCursor } from '../quorum/in_recording.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
 
 /**
@@ -28,19 +30,22 @@ import { h, measured, sizeOf } from '../view.mjs';
  */
 
 const rows_max = 16;
+const empty_topics_max = 2; // More topics without records are only listed.
 
 /** @type {(run: any) => boolean} */
 export const showsSomething = (run) => run.pictures.length > 0 || run.controllers > 1 || hasTopics(run.last);
 
 /** @type {(run: any, state: any, row: Row, rows: Row[]) => DrawnRow['label']} */
-function labelOf(run, state, { partition, node }, rows) {
+function labelOf(run, state, { partition, node, log }, rows) {
   const hasOthers = rows.some((other) => other.partition.topic === partition.topic && other.partition !== partition);
   const isDead = state.down.get(node) === 'dead';
-  const role = partition.leader === node ? t('node {}, leader', node) : t('node {}', node);
+  const role = partition.leader === node ? t('broker {}, leader', node) : t('broker {}', node);
+  const size = state.committed.size === 0 && log.end > 0 && plural('{} record', '{} records', log.end - log.start);
+  const trouble = partition.leader < 0 ? t('✕ no leader') : state.isCut(node) ? t('! cut off') : '';
   return {
     name: partition.topic,
-    lines: [hasOthers && t('partition {}', partition.index), run.cast.isCluster && !isDead && role],
-    problem: isDead ? t('✕ node {} is dead', node) : state.isCut(node) ? t('! cut off') : '',
+    lines: [hasOthers && t('partition {}', partition.index), run.cast.isCluster ? !isDead && role : !hasOthers && size],
+    problem: isDead ? t('✕ broker {} is dead', node) : trouble,
   };
 }
 
@@ -63,8 +68,8 @@ function groupMarks(run, state, { topic, index, commits }, time, isEnd) {
   return [...new Set([...commits.keys(), ...state.groups.keys()])].flatMap((group) => {
     const { offset, track = [] } = commits.get(group) ?? {};
     const owner = !isEnd && state.groups.get(group)?.members.find(owns);
-    const name = owner && run.cast.nameOf(owner.who);
-    const readers = isEnd && run.cast.clients.length > 1 ? readersOf(run, track, time) : [];
+    const name = owner && (run.hasRoles ? run.cast.nameOf(owner.who) : t('your program'));
+    const readers = isEnd && run.hasRoles ? readersOf(run, track, time) : [];
     const parts = [
       offset === undefined ? t('group {} has no commit', group) : t('group {} committed {}', group, number(offset)),
       name && (owner.isDead ? t('assigned to {}, which is dead', name) : t('assigned to {}', name)),
@@ -85,8 +90,8 @@ function replicaMarks({ partition, node, log }) {
   if (offset < leader.end) {
     const lacking = leader.end - offset;
     const words = plural(
-      'node {1} lacks {0} record of the leader',
-      'node {1} lacks {0} records of the leader',
+      'broker {1} lacks {0} record of the leader',
+      'broker {1} lacks {0} records of the leader',
       lacking,
       node,
     );
@@ -145,23 +150,43 @@ function missingRows({ records }) {
 }
 
 /**
- * Returns the rows to draw. With `isFocused`, topics without a record of the subject are only
- * listed in `others`.
- * @type {(run: any, time: number, subject: Subject, isFocused: boolean) => { rows: DrawnRow[], others: string[] }}
+ * Chooses the replicas to draw, those of the subject first. If a failure is about certain topics or
+ * records, the other topics are only listed.
+ * @type {(all: Row[], topics: string[], isFocused: boolean) => { shown: Row[], others: string[], empty: string[] }}
  */
-function drawnRows(run, time, subject, isFocused) {
+function chosenRows(all, topics, isFocused) {
+  const namesOf = (/** @type {Row[]} */ rows) => [...new Set(rows.map(({ partition }) => partition.topic))];
+  const marked = all.filter(({ cells }) => cells.some((cell) => cell.isSubject));
+  const wanted = isFocused ? [...topics, ...namesOf(marked)] : [];
+  const others = namesOf(all).filter((topic) => wanted.length > 0 && !wanted.includes(topic));
+  const filled = namesOf(all.filter(({ log }) => log.end > 0));
+  const unused = namesOf(all).filter((topic) => wanted.length === 0 && !filled.includes(topic));
+  const empty = filled.length > 0 && unused.length > empty_topics_max ? unused : [];
+  const shown = all.filter(({ partition: { topic } }) => !others.includes(topic) && !empty.includes(topic));
+  const isPlain = (/** @type {Row} */ { partition }) => Number(!marked.some((row) => row.partition === partition));
+  if (isFocused) shown.sort((a, b) => byTopic(wanted)(a.partition, b.partition) || isPlain(a) - isPlain(b));
+  return { shown, others, empty };
+}
+
+/**
+ * Returns the rows to draw, and the cells that the grader has written between those of the program.
+ * @param {any} run
+ * @param {number} time
+ * @param {Subject} subject
+ * @param {string[]} topics The topics that the result's sentence is about.
+ * @param {boolean} isFocused
+ */
+function drawnRows(run, time, subject, topics, isFocused) {
   const state = run.stateAt(time);
-  const all = logRowsOf(state, subject, picturedIn(run));
-  const topics = new Set([
-    ...all.filter(({ cells }) => cells.some((cell) => cell.isSubject)).map(({ partition }) => partition.topic),
-    ...subject.records.map(({ topic }) => topic),
-  ]);
-  const isShown = (/** @type {Row} */ { partition }) => !isFocused || topics.size === 0 || topics.has(partition.topic);
-  const shown = all.filter(isShown);
+  const all = logRowsOf(state, subject, picturedIn(run)).filter(
+    ({ partition: { topic } }) => topic !== run.clockTopic || topics.includes(topic),
+  );
+  const { shown, others, empty } = chosenRows(all, topics, isFocused);
+  /** @type {DrawnRow[]} */
   const rows = shown.map((row) => {
     const replicas = shown.filter(({ partition }) => partition === row.partition);
     const hasGroups = replicas.at(-1) === row && !run.isPlain;
-    const groups = hasGroups ? groupMarks(run, state, row.partition, time, time >= run.finish) : [];
+    const groups = hasGroups ? groupMarks(run, state, row.partition, time, time >= run.taskEnd) : [];
     return {
       ...partitionOf(row.log.start, row.log.end, row.cells),
       layout: replicas.length > 1 ? layoutOf(replicas) : undefined,
@@ -169,39 +194,74 @@ function drawnRows(run, time, subject, isFocused) {
       marks: [...subjectMarks(row, shown, subject), ...replicaMarks(row), ...groups],
     };
   });
+  const hasWriters = shown.some((row) => subjectMarks(row, shown, subject).length > 0);
+  const mixed = shown.filter(({ cells }) => !hasWriters && cells.some(({ who: id }) => id !== 'lab'));
   return {
-    rows: [...rows, ...missingRows(subject)].map((row, index) => ({ ...row, index })),
-    others: [...new Set(all.filter((row) => !isShown(row)).map(({ partition }) => partition.topic))],
+    rows: [...missingRows(subject), ...rows].map((row, index) => ({ ...row, index })),
+    /** @type {Set<unknown>} */
+    graders: new Set(mixed.flatMap(({ cells }) => cells.filter(({ who: id }) => id === 'lab'))),
+    hasMarkers: state.committed.size > 0,
+    others,
+    empty,
+  };
+}
+
+/** @type {(drawn: ReturnType<typeof drawnRows>) => unknown} */
+const logsView = ({ rows, graders, hasMarkers, others, empty }) => [
+  rows.length > 0 &&
+    logPicture(
+      { name: t('the run'), topic_id: '', partitions: rows, groups: [] },
+      {
+        cellWidth: 108,
+        rowsMax: rows_max,
+        foldsRecords: !hasMarkers,
+        label: (at) => rows[at].label,
+        marks: (at) => rows[at].marks,
+        remark: (cell) => (graders.has(cell) ? t('by the grader') : ''),
+      },
+    ),
+  empty.length > 0 && h('p', { key: 'empty', class: 'soft' }, t('Without records: {}', empty.join(', '))),
+  others.length > 0 && h('p', { key: 'others', class: 'soft' }, t('Not shown: {}', others.join(', '))),
+];
+
+/** @type {(run: any, deciding: any) => string} */
+function momentOf(run, deciding) {
+  if (deciding) return deathIn(deciding) ? t('Just after the kill') : t('When this happened');
+  const isCutShort = run.verdict?.ending === 'stopped' && !run.run.together && !run.cast.isCluster;
+  return isCutShort ? t('When the grader stopped the program, before its end') : t('At the end of the run');
+}
+
+/**
+ * Chooses what the picture shows. Without a `cursor` of the replay, it is the moment that decided
+ * the failure, or else the end of the learner's part of the run.
+ * @param {any} run
+ * @param {Finding | undefined} finding
+ * @param {any} cursor
+ */
+function planOf(run, finding, cursor) {
+  const about = subjectOf(run, finding);
+  const topics = topicsOf(run, finding, about);
+  const deciding = cursor ? undefined : decidingBeat(run, finding, topics[0]);
+  const beat = cursor ?? deciding ?? { time: run.taskEnd, settled: run.taskEnd, steps: [] };
+  /** @type {number[]} */
+  const frames = beat.steps.flatMap((/** @type {{ frame?: number }} */ { frame }) => frame ?? []);
+  const stored = about.records.filter(({ offset }) => offset >= 0);
+  const subject = cursor ? { records: stored, frames, isReplay: true } : about;
+  const isFocused = !cursor && finding?.outcome === 'FAIL';
+  return {
+    beat,
+    frames: new Set(frames),
+    moment: momentOf(run, deciding),
+    parts: partsOf(run, beat.settled, subject, topics, isFocused),
+    logs: drawnRows(run, beat.settled, subject, topics, isFocused),
   };
 }
 
 /**
- * Caches each run's rows, because every key press redraws the page.
- * @type {WeakMap<object, { key: string } & ReturnType<typeof drawnRows>>}
+ * Caches each run's plan, because every key press redraws the page.
+ * @type {WeakMap<object, { key: string } & ReturnType<typeof planOf>>}
  */
 const latest = new WeakMap();
-
-/** @type {(run: any, beat: any, subject: Subject, isFocused: boolean) => unknown} */
-function logsView(run, beat, subject, isFocused) {
-  const key = JSON.stringify([beat.settled, subject, isFocused, t('missing')]);
-  const known = latest.get(run);
-  const { rows, others } = known?.key === key ? known : drawnRows(run, beat.settled, subject, isFocused);
-  latest.set(run, { key, rows, others });
-  return [
-    rows.length > 0 &&
-      logPicture(
-        { name: t('the run'), topic_id: '', partitions: rows, groups: [] },
-        { cellWidth: 108, rowsMax: rows_max, label: (at) => rows[at].label, marks: (at) => rows[at].marks },
-      ),
-    others.length > 0 && h('p', { class: 'soft' }, t('Not shown: {}', others.join(', '))),
-  ];
-}
-
-/** @type {(beat: any, isEnd: boolean) => string} */
-function momentOf(beat, isEnd) {
-  if (isEnd) return t('At the end of the run');
-  return deathIn(beat) ? t('Just after the kill') : t('When this happened');
-}
 
 /** @type {(player: any) => unknown} */
 function sliderView(player) {
@@ -232,34 +292,31 @@ function legendView(clients) {
  */
 export function runPicture(player, finding, isReplaying) {
   const { run } = player;
-  const deciding = decidingBeat(run, finding);
-  const beat = isReplaying ? player.beat : (deciding ?? run.beats().at(-1));
-  /** @type {number[]} */
-  const frames = beat.steps.flatMap((/** @type {{ frame?: number }} */ { frame }) => frame ?? []);
-  const subject = subjectOf(run, finding);
-  const stored = subject.records.filter(({ offset }) => offset >= 0);
+  const cursor = isReplaying ? player.beat : undefined;
+  const key = JSON.stringify([cursor?.settled, finding?.rule, shownLanguage()]);
+  const known = latest.get(run);
+  const plan = known?.key === key ? known : { key, ...planOf(run, finding, cursor) };
+  latest.set(run, plan);
+  const { beat, frames } = plan;
   const atBeat = Object.assign(Object.create(player), { beat, go: player.go.bind(player) });
+  const until = isReplaying ? Infinity : Math.max(beat.settled, run.taskEnd);
+  /** @type {(part: import('../model/result_parts.mjs').Part) => unknown} */
+  const partView = (part) => {
+    if (part === 'logs') return logsView(plan.logs);
+    if (part === 'replicas') return replicasTable(run, beat.settled);
+    if (part !== 'quorum') return h('div', { lang: 'en' }, figure(part, atBeat, frames, sizeOf('state').width, until));
+    return isReplaying ? quorumAtCursor(atBeat, run.stateAt(beat.settled)) : quorumAt(run, beat.settled);
+  };
   return h(
     'section',
     { key: 'picture', class: `run-picture ${run.hasPassed ? 'of-pass' : ''}`, 'aria-label': t('Picture of the run') },
-    isReplaying ? sliderView(player) : h('p', { class: 'moment' }, momentOf(beat, !deciding)),
+    isReplaying ? sliderView(player) : h('p', { class: 'moment' }, plan.moment),
     h(
       'div',
       { key: 'state', class: 'state', tabindex: 0 },
-      h(
-        'div',
-        { lang: 'en', drawn: measured('state') },
-        pictures(atBeat, new Set(frames), sizeOf('state').width),
-        run.cast.isCluster && quorumAtCursor(atBeat, run.stateAt(beat.settled)),
-      ),
-      logsView(
-        run,
-        beat,
-        isReplaying ? { records: stored, frames, isReplay: true } : subject,
-        !isReplaying && Boolean(finding),
-      ),
+      h('div', { drawn: measured('state') }, plan.parts.map(partView)),
       isReplaying && h('div', { class: 'rows', lang: 'en' }, rowsOf(run, beat)),
     ),
-    (isReplaying || run.pictures.length > 0) && legendView(run.cast.clients),
+    (isReplaying || (run.pictures.length > 0 && run.hasRoles)) && legendView(run.cast.clients),
   );
 }

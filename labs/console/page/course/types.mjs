@@ -33,7 +33,7 @@
  * @typedef {{ run: string, ending: string, ending_text: string, program: string,
  *             first_error: Required<SourceLine> }} Ending How the program ended, in a verdict or after Run.
  * @typedef {{ checks: { text: string, met: boolean }[], awaited: string, cause: string,
- *             completed_step?: number }} Progress
+ *             reached?: string, completed_step?: number }} Progress
  * @typedef {{ lab: string, running: boolean, watching: boolean, stopped: boolean, began_ms: number,
  *             elapsed_ms: number, trying: boolean, output: Output, trial: Ending | null, progress: Progress | null,
  *             verdict: { run: string, outcome: string, trouble: string } | null }} Grading

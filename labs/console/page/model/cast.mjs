@@ -41,6 +41,7 @@ export class Cast {
     const { run, story, entries, isLive } = document;
     this.isLive = isLive;
     this.roles = run?.nodes ?? [];
+    this.spareNodes = (run?.lists?.['.spare-nodes'] ?? []).map(Number);  // they do not run at first
     // What the lab did has node 0; so has a broker that is alone, and one with the id 0.
     this.nodesSeen = new Set();
     entries.forEach((entry) => entry.kind === 'exchange' && this.nodesSeen.add(entry.node));

@@ -14,7 +14,9 @@ import { isBinary, shortHex } from './preview.mjs';
  * @property {boolean} aborted
  * @property {string} [marker] The kind of a control record: commit, abort or control.
  * @typedef {LogRecord & { segment?: number, removed?: 'deleted' | 'compacted', isSubject?: boolean,
- *           isMissing?: boolean }} Cell `isSubject` marks a record that the text beside the picture is about.
+ *           isQuoted?: boolean, isMissing?: boolean }} Cell
+ *   `isSubject` marks a record that the text beside the picture is about, and `isQuoted` one whose
+ *   value that text quotes.
  * @typedef {object} Partition
  * @property {number} index
  * @property {number} leader

@@ -34,6 +34,7 @@ export class Run {
     this.isPlain = document.is_plain ?? false;  // without groups and producer ids
     this.pictures = document.pictures ?? [];
     this.quorum = document.quorum;
+    this.clockTopic = document.clock_topic;
     const events = entries.filter((entry) => entry.event);  // most entries are none
     const exchanges = new Map();
     entries.forEach((entry) => entry.kind === 'exchange' && exchanges.set(entry.frame, entry));
@@ -47,6 +48,8 @@ export class Run {
     this.lines = linesOf(story.rows, exchanges);
     this.steps = this.lines.flatMap((line) => line.steps).sort((a, b) => a.time - b.time);
     this.finish = Math.max(this.timeline.moments.at(-1)?.time ?? this.start, this.steps.at(-1)?.time ?? 0);
+    // What follows is the grader's own: its error probe, or the stop of the nodes.
+    this.taskEnd = Math.min(document.task_end_us ?? Infinity, this.finish);
     this.shown = this.steps.filter((step) => !step.quiet);
     this.hidden = new Set(this.steps.filter((step) => step.quiet).map((step) => step.frame)).size;
     this.readLives(deaths);
@@ -86,7 +89,8 @@ export class Run {
     }
     const changes = this.steps.filter((step) =>
       step.type === 'mark' && !['note', 'group', 'denied'].includes(step.icon));
-    const roles = this.entries.filter((entry) => entry.event === 'role').map((entry) => entry.time_us);
+    const roles = this.entries.filter(({ event }) => event === 'role' || (event === 'layout' && !this.isLive))
+      .map((entry) => entry.time_us);
     const times = [this.start, ...changes.map((step) => step.time), ...roles].sort((a, b) => a - b);
     this.nodeLives = livesOfNodes(this.cast, times, this.timeline);
     this.controllers = controllersOf(this.cast);
@@ -108,8 +112,12 @@ export class Run {
   opening(beats = this.beats()) {
     const worth = beats.find((beat) => beat.steps.some((step) =>
       step.tone === 'known' || step.icon === 'dead'));
-    return (this.verdict?.outcome !== 'FAIL' && this.pictures.length === 0 && worth) || beats.at(-1);
+    const last = beats.findLast(({ time }) => time <= this.taskEnd) ?? beats.at(-1);
+    return (this.verdict?.outcome !== 'FAIL' && this.pictures.length === 0 && worth) || last;
   }
+
+  // Programs that run together have their roles as names. A client id such as "rdkafka" tells a beginner nothing.
+  get hasRoles() { return Boolean(this.run?.together) && this.run.acts.length > 1; }
 }
 
 // The axis: where a moment is in the overview, from 0 to 1. 55 % clock and 45 % order: of twelve requests

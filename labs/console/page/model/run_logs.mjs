@@ -6,10 +6,13 @@ import { isInternal } from './text.mjs';
 /**
  * @typedef {import('./log_cells.mjs').Cell} Cell
  * @typedef {{ topic: string, partition: number, offset: number, frame: number, value: string }} FoundRecord
- * @typedef {{ outcome: string, records: FoundRecord[], linked: Record<string, (string | number)[]> }} Finding
+ * @typedef {{ outcome: string, rule: string, headline: string, expected: string, saw: string,
+ *   records: FoundRecord[], linked: Record<string, (string | number)[]> }} Finding
  * @typedef {{ from: number, to: number, base?: number, frame?: number, who?: string, records?: any[][] }} Segment
- * @typedef {{ records: FoundRecord[], frames: number[], isRecognized?: boolean, isReplay?: boolean }} Subject
- *   What a verdict's sentence is about: `records` or, if there are none, the records that `frames` wrote.
+ * @typedef {{ records: FoundRecord[], frames: number[], saw?: string, isRecognized?: boolean,
+ *   isReplay?: boolean }} Subject
+ *   What a verdict's sentence is about: `records` or, if there are none, the records that `frames` wrote
+ *   and those whose values `saw` quotes.
  *   `isRecognized` means that the broker recognized their retry. A replay marks both kinds of records.
  * @typedef {object} Row One replica of a partition.
  * @property {any} partition The partition as state.mjs describes it.
@@ -24,8 +27,12 @@ const framesIn = (parts) => parts.filter((part) => typeof part === 'number');
 /** @type {(beat?: { steps: { icon?: string }[] }) => any} */
 export const deathIn = (beat) => beat?.steps.find(({ icon }) => icon === 'dead');
 
-/** @type {(state: any) => boolean} */
-export const hasTopics = (state) => [...state.partitions.values()].some(({ topic }) => !isInternal(topic));
+/**
+ * Returns whether the state has that topic or, without a name, any topic of the task.
+ * @type {(state: any, name?: string) => boolean}
+ */
+export const hasTopics = (state, name) =>
+  [...state.partitions.values()].some(({ topic }) => (name ? topic === name : !isInternal(topic)));
 
 // Returns the first beat (a moment of the replay) that shows what the request did: its records in
 // the log, or the generation after a JoinGroup.
@@ -45,13 +52,44 @@ function withOutcome(run, beat, frame, records) {
   return (append && later.find((/** @type {any} */ { settled }) => settled >= append.time_us)) || beat;
 }
 
+/** @type {(saw?: string, value?: string | null) => boolean} */
+const isQuotedIn = (saw, value) => Boolean(value && saw?.includes(`"${value}"`));
+
+/**
+ * Returns the first beat from `beat` on that shows the abort of a record which the sentence quotes,
+ * or else `beat`.
+ * @type {(run: any, beat: any, saw: string) => any}
+ */
+function withAbort(run, beat, saw) {
+  const aborted = [...run.last.partitions.values()]
+    .flatMap(({ logs }) => [...logs.values()].flatMap(({ segments }) => segments))
+    .find((/** @type {Segment} */ segment) => {
+      return run.last.fateOf(segment) === 'aborted' && segment.records?.some(([, , , value]) => isQuotedIn(saw, value));
+    });
+  /** @type {(later: { settled: number }) => boolean} */
+  const showsAbort = ({ settled }) => run.stateAt(settled).fateOf(aborted) === 'aborted';
+  return (aborted && run.beats().slice(beat.index).find(showsAbort)) ?? beat;
+}
+
+/**
+ * A sentence dates a change of the cluster by the last request before it, whoever sent that. Returns
+ * the beat with all that happened until the next request.
+ * @type {(run: any, beat: any, frame: number) => any}
+ */
+function withChanges(run, beat, frame) {
+  /** @type {(wanted: number) => { who?: string, time_us?: number }} */
+  const entryOf = (wanted) => run.entries.find((/** @type {any} */ entry) => entry.frame === wanted) ?? {};
+  if (run.cast.of(entryOf(frame).who)?.node === undefined) return beat;
+  return { ...beat, settled: Math.max(beat.settled, (entryOf(frame + 1).time_us ?? run.taskEnd) - 1) };
+}
+
 /**
  * Returns the beat (a moment of the replay) that decided a failure: that of the request which shows
  * it, or of a later fault that exposed it. Undefined if only the end of the run shows it, as for a
- * record that never came, or if no topic existed yet.
- * @type {(run: any, finding?: Finding) => any}
+ * record that never came, or if the failure's `topic` did not exist yet.
+ * @type {(run: any, finding?: Finding, topic?: string) => any}
  */
-export function decidingBeat(run, finding) {
+export function decidingBeat(run, finding, topic) {
   const { records, frames } = finding?.outcome === 'FAIL' ? subjectOf(run, finding) : { records: [], frames: [] };
   // Of two records that are compared, the later one decides.
   const frame = Math.max(
@@ -59,16 +97,20 @@ export function decidingBeat(run, finding) {
     ...records.map((found) => found.frame).filter((sent) => frames.includes(sent)),
   );
   // No request shows what went wrong in a database. Its tables do, at the end.
-  if (!finding || !frame || run.pictures.some((/** @type {{ kind: string }} */ { kind }) => kind === 'tables')) {
-    return undefined;
-  }
+  // Likewise, records that no picture of the days shows are compared with the last day.
+  /** @type {(picture: import('./result_parts.mjs').Figure) => boolean} */
+  const needsEnd = ({ kind, logs = [] }) =>
+    kind === 'tables' || (kind === 'segments' && records.length > 0 && !logs.some((log) => log.topic === topic));
+  if (!finding || !frame || run.pictures.some(needsEnd)) return undefined;
   const beats = run.beats();
   const beatOf = (/** @type {number} */ wanted) => {
     const { time_us: sent = Infinity } = run.entries.find((/** @type {any} */ entry) => entry.frame === wanted) ?? {};
     return beatOfFrame(beats, wanted) ?? beats.findLast((/** @type {any} */ { time }) => time <= sent);
   };
-  const own = withOutcome(run, beatOf(frame), frame, records);
-  if (!own || !hasTopics(run.stateAt(own.settled))) return undefined;
+  const first = withOutcome(run, beatOf(frame), frame, records);
+  const isAboutQuorum = run.controllers > 1 && !topic;
+  if (!first || !(isAboutQuorum || hasTopics(run.stateAt(first.settled), topic))) return undefined;
+  const own = withChanges(run, withAbort(run, first, finding.saw), frame);
   const fault = Math.max(...framesIn(finding.linked.fault));
   if (fault < frame) return own;
   const hit = beatOf(fault);
@@ -79,7 +121,8 @@ export function decidingBeat(run, finding) {
 
 /** @type {(run: any, finding?: Finding) => Subject} */
 export function subjectOf(run, finding) {
-  if (finding?.outcome === 'FAIL') return { records: finding.records, frames: framesIn(finding.linked.saw) };
+  if (finding?.outcome === 'FAIL')
+    return { records: finding.records, frames: framesIn(finding.linked.saw), saw: finding.saw };
   /** @type {{ tone: string, retryOf?: { frame: number } }[]} */
   const steps = run.steps;
   const frames = steps.flatMap(({ tone, retryOf }) => (tone === 'known' && retryOf ? retryOf.frame : []));
@@ -118,7 +161,8 @@ export const cellOf = (offset, key, value) => ({
  * value marks the input that it should have come from.
  * @type {(subject: Subject, partition: any, segment: Segment, cell: Cell) => boolean}
  */
-function isAbout({ records, frames, isReplay }, { topic, index }, { frame = 0 }, { offset, value }) {
+function isAbout({ records, frames, saw, isReplay }, { topic, index }, { frame = 0 }, { offset, value }) {
+  if (records.length === 0 && isQuotedIn(saw, value?.text)) return true;
   if ((records.length === 0 || isReplay) && frames.includes(frame)) return true;
   return records.some((found) =>
     found.offset < 0
@@ -147,6 +191,7 @@ const cellsIn = (state, partition, log, subject) =>
         transactional: fate === 'open',
         aborted: fate === 'aborted',
         isSubject: isAbout(subject, partition, segment, cell),
+        isQuoted: isQuotedIn(subject.saw, cell.value?.text),
       }));
   });
 

@@ -8,6 +8,7 @@ import { onGroups } from './groups.mjs';
 import { committedIn, deletedIn, placeOf, producedIn, replicaOf, topicOf } from './messages.mjs';
 
 const after_append = new Set([7, 20]);  // errors that leave the records in the log
+const concurrent_transactions = 51;     // the coordinator is aborting the open transaction
 const waiting_max = 100;                // batches that a log has not appended yet
 
 export const emptyLog = (node) => ({ node, start: 0, end: 0, highWatermark: 0, segments: [] });
@@ -19,6 +20,7 @@ export class State {
     this.partitions = new Map();
     this.groups = new Map();  // replaced with each change: other states share it (groups.mjs)
     this.down = new Map();  // node -> 'dead' | 'paused'
+    this.started = [];      // the nodes that the grader has started; replaced with each change
     this.cuts = [];         // [[1, 2]]: the link between two nodes; [[1]]: all links of one
     this.listed = null;     // the brokers of the last Metadata response
     this.quorum = null;
@@ -66,8 +68,17 @@ export class State {
   }
 
   log(partition, node) {
+    if (partition.replicas?.includes(node) === false) return emptyLog(node);
     if (!partition.logs.has(node)) partition.logs.set(node, emptyLog(node));
     return partition.logs.get(node);
+  }
+
+  // Takes the replicas from the leader's report, because another node may report an older assignment later.
+  assign(partition) {
+    const replicas = partition.reported?.[partition.leader];
+    if (!replicas) return;
+    Object.assign(partition, { replicas, firstReplicas: partition.firstReplicas ?? replicas });
+    for (const held of partition.logs.keys()) if (!replicas.includes(held)) partition.logs.delete(held);
   }
 
   // One transaction of a producer, which has many under the same id.
@@ -130,9 +141,14 @@ export class State {
     nodes = nodes.map(Number);
     if (order === 'kill' || order === 'stop') this.down.set(nodes[0], 'dead');
     else if (order === 'pause') this.down.set(nodes[0], 'paused');
-    else if (order === 'restart') this.down.delete(nodes[0]);
+    else if (order === 'restart') this.restart(nodes[0]);
     else if (order === 'cut') this.cuts.push(nodes);
     else if (order === 'heal') this.heal(nodes[0]);
+  }
+
+  restart(node) {
+    this.down.delete(node);
+    this.started = [...this.started, node];
   }
 
   // Of one node or of all: its network, and a paused process goes on.
@@ -226,7 +242,12 @@ State.prototype.events = {
     }
   },
   // A topic that is created again starts with empty logs and with epoch 0.
-  layout({ topic, partition: index, topic_id: id }) {
+  layout({ topic, partition: index, topic_id: id, node, replicas }) {
+    if (this.cast.roles.length > 0) {
+      const partition = this.partition(topic, index);
+      partition.reported = { ...partition.reported, [node]: replicas };
+      this.assign(partition);
+    }
     if (!this.cast.isLiveCluster) return;
     const known = this.partition(topic, index);
     if (known.id && known.id !== id) this.partitions.delete(known.place);
@@ -236,6 +257,7 @@ State.prototype.events = {
     const partition = this.partition(entry.topic, entry.partition);
     if (entry.epoch < partition.epoch) return;
     Object.assign(partition, { leader: entry.leader, epoch: entry.epoch, isr: entry.isr });
+    this.assign(partition);
     for (const node of this.cast.isCluster ? entry.isr : [0]) this.log(partition, node);
   },
   truncation(entry) {
@@ -287,7 +309,8 @@ State.prototype.answers = {
   },
   // Whoever takes over a transactional id aborts what its predecessor left open.
   InitProducerId({ request, response }) {
-    if (request.transactional_id && !response.error_code) this.endTransaction(request, false);
+    const aborts = !response.error_code || response.error_code === concurrent_transactions;
+    if (request.transactional_id && aborts) this.endTransaction(request, false);
   },
 };
 

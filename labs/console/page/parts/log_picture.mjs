@@ -23,6 +23,7 @@ import { h, measured, sizeOf } from '../view.mjs';
  * @property {boolean} [hasLabels] If false, the word "partition" is left out when there is only
  *   one.
  * @property {boolean} [hasSegments] If true, segments are drawn even while there is only one.
+ * @property {boolean} [foldsRecords] If true, a fold counts records, because each offset has one.
  * @property {(cell: Cell) => string} [remark] Returns a remark for a record that has no other
  *   label.
  * @property {(partition: number) => Mark[]} [marks]
@@ -83,7 +84,10 @@ function columnsOf(partition, width, cellWidth) {
     );
   }
   const room = Math.max(Math.floor(width / cellWidth), 1);
-  const subjects = all.flatMap((cell, at) => (cell.isSubject ? at : [])).slice(0, room);
+  const subjects = all
+    .flatMap((cell, at) => (cell.isSubject ? at : []))
+    .sort((a, b) => Number(all[b].isQuoted ?? false) - Number(all[a].isQuoted ?? false))
+    .slice(0, room);
   const anchors = subjects.length > 0 ? subjects : [all.length - 1];
   const near = Array.from({ length: room + 1 }, (_, distance) =>
     anchors.flatMap((at) => [at - distance, at + distance]),
@@ -135,12 +139,12 @@ function cellView(log, partition, cell, column, { remark, hasLabels, hues }) {
   );
 }
 
-/** @type {(fold: Fold, at: number) => unknown} */
-function foldView({ folded }, at) {
-  const words =
-    at === 0
-      ? plural('{} earlier offset', '{} earlier offsets', folded)
-      : plural('{} more offset', '{} more offsets', folded);
+/** @type {(fold: Fold, at: number, options: Options) => unknown} */
+function foldView({ folded }, at, { foldsRecords }) {
+  const [earlier, more] = foldsRecords
+    ? [plural('{} earlier record', '{} earlier records', folded), plural('{} more record', '{} more records', folded)]
+    : [plural('{} earlier offset', '{} earlier offsets', folded), plural('{} more offset', '{} more offsets', folded)];
+  const words = at === 0 ? earlier : more;
   return folded > 0 && h('p', { class: 'fold', style: { 'grid-column': at + 1 } }, folded === Infinity ? '…' : words);
 }
 
@@ -226,7 +230,8 @@ function rowView(log, partition, columns, options) {
   const name = label
     ? [label.name, ...label.lines, label.problem].filter(Boolean).join(', ')
     : t('partition {}', index);
-  const marks = leader < 0 || partition.end === null ? [] : [...marksOf(log, partition), ...(options.marks?.(index) ?? [])];
+  const marks =
+    leader < 0 || partition.end === null ? [] : [...marksOf(log, partition), ...(options.marks?.(index) ?? [])];
   const shared = partition.layout ? columnsOf(partition.layout, options.width, options.cellWidth) : [];
   const widths = (shared.length >= columns.length ? shared : columns).map((column) =>
     isCell(column) ? `minmax(0, ${options.cellWidth * 1.5}px)` : `${column.folded > 0 ? fold_width : 0}px`,
@@ -238,7 +243,7 @@ function rowView(log, partition, columns, options) {
     h(
       'div',
       { class: 'track', style: { 'grid-template-columns': `${widths.join(' ')} minmax(0, 1fr)` } },
-      columns.map((column, at) => !isCell(column) && foldView(column, at)),
+      columns.map((column, at) => !isCell(column) && foldView(column, at, options)),
       (options.hasSegments || segments.length > 1) && segmentViews(partition, columns),
       h(
         'ol',

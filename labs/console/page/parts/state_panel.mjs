@@ -1,7 +1,8 @@
 // The state at the cursor: each partition as a rail, the quorum, the groups, and the request itself.
 import { emptyLog } from '../model/state.mjs';
 import { cut, isInternal, shellWord } from '../model/text.mjs';
-import { picturedIn, pictures } from '../pictures/pictures.mjs';
+import { picturedIn } from '../model/result_parts.mjs';
+import { pictures } from '../pictures/pictures.mjs';
 import { quorumAtCursor } from '../quorum/in_recording.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
 import { copyable } from './copyable.mjs';

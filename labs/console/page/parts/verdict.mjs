@@ -39,7 +39,8 @@ const sentences = {
   twice: (step, client) => {
     const { retryOf: first } = step;
     const why = first?.fault && first.tone === 'lost' ? "The broker's response was lost, so " : '';
-    return `${why}${client} sent the same ${records(step)} again. The broker stored them twice.`;
+    return why ? `${why}${client} sent the same ${records(step)} again. The broker stored them twice.`
+      : `The broker got the same ${records(step)} from ${client} again, and stored them twice.`;
   },
   error: (step, client) => `The broker rejected ${records(step)} of ${client}.` +
     (step.row.is_retried ? '' : ' They were not sent again.'),
@@ -49,10 +50,10 @@ const sentences = {
 
 // The request that decided a rule, as a sentence for a reader who does not know Kafka yet. Undefined
 // where the drawing says it better.
-function happened(run, { frame, fault }) {
+function happened(run, { frame, fault }, isBrief) {
   const step = run.steps.find((each) => each.frame === frame && !each.isLate && each.tone in sentences);
   return step?.api === 'Produce' && step.count > 0 && (fault || !step.fault)
-    ? sentences[step.tone](step, run.cast.nameOf(step.who)) : undefined;
+    ? sentences[step.tone](step, isBrief && !run.hasRoles ? 'your program' : run.cast.nameOf(step.who)) : undefined;
 }
 
 const plainly = (sentence) => sentence && h('p', { class: 'happened' }, sentence);
@@ -108,6 +109,6 @@ export function verdict(player,
     !finding && !isBrief && plainly(proved),
     !finding && !isBrief && run.findings.map(correctionOf).map(plainly),
     facts ?? programFacts(run.verdict),
-    isEnglish && finding?.outcome === 'FAIL' && plainly(happened(run, finding)),
+    isEnglish && finding?.outcome === 'FAIL' && plainly(happened(run, finding, isBrief)),
     finding && explain(finding, player, hidesFix));
 }

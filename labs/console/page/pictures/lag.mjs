@@ -21,24 +21,29 @@ const xOf = (time, scene) => Math.round(scene.place(time) * (scene.width - label
 /** @type {(points: Point[]) => number} */
 const peakOf = (points) => points.reduce((most, { value }) => Math.max(most, value), 1);
 
+/** @type {(point?: Point) => number} */
+const endOf = (point) => (point?.value ?? 0) + (point?.committed ?? 0);
+
 /** @type {(picture: Lag, scene: Scene) => unknown} */
 export function lag(picture, scene) {
+  const whole = { ...scene, time: scene.until };
+  const records = (picture.groups[0]?.partitions ?? []).reduce((sum, each) => sum + endOf(latest(each.lag, scene)), 0);
   return [
     picture.groups.map(({ group, partitions }) => {
-      const peak = peakOf(partitions.flatMap((each) => each.lag));
+      const peak = peakOf(partitions.flatMap((each) => past(each.lag, whole)));
       const total = partitions.reduce((sum, each) => sum + (latest(each.lag, scene)?.value ?? 0), 0);
       return [
         h('h2', null, group ? `Lag of ${group}` : 'Lag', h('small', null, count(total, 'offset'))),
         partitions.map(({ partition, lag: points }) => {
           const { value = 0, committed = null } = latest(points, scene) ?? {};
           const words = [`lag ${number(value)}`, committed === null ? 'no commit' : `committed ${committed}`];
-          return chart(`${picture.topic}[${partition}]`, words, area(points, peak, scene), scene);
+          return chart(`${picture.topic}[${partition}]`, words, area(past(points, whole), peak, scene), scene);
         }),
       ];
     }),
-    h('h2', null, 'Fetches', h('small', null, `${picture.topic} has ${count(picture.records, 'record')}`)),
-    fetchedChart(picture, scene),
-    throttleChart(picture.throttles, scene),
+    h('h2', null, 'What the program has read', h('small', null, `${picture.topic} has ${count(records, 'record')}`)),
+    fetchedChart(past(picture.fetched, whole), records, scene),
+    throttleChart(past(picture.throttles, whole), scene),
     h(
       'div',
       { class: 'lag-chart' },
@@ -90,8 +95,8 @@ function area(points, peak, scene) {
   ];
 }
 
-/** @type {(picture: Lag, scene: Scene) => object} */
-function fetchedChart({ fetched, records }, scene) {
+/** @type {(fetched: Point[], records: number, scene: Scene) => object} */
+function fetchedChart(fetched, records, scene) {
   const total = latest(fetched, scene)?.value ?? 0;
   const words = [count(total, 'offset'), `${(total / Math.max(records, 1)).toFixed(1)} × the topic`];
   return chart('fetched', words, area(fetched, Math.max(peakOf(fetched), records), scene), scene);
@@ -117,11 +122,7 @@ function throttleChart(throttles, scene) {
         h('rect', { x, width, y: height - 22, height: 22, rx: 2 }),
         at === 0 &&
           x > 170 &&
-          h(
-            'text',
-            { class: 'strong by-bad', x: x - 6, y: height - 7, 'text-anchor': 'end' },
-            `first throttled: frame ${frame}`,
-          ),
+          h('text', { class: 'strong by-bad', x: x - 6, y: height - 7, 'text-anchor': 'end' }, 'first throttled'),
         width > 46 && h('text', { class: 'ink', x: x + 4, y: height - 7 }, span(to - from)),
       );
     }),

@@ -1,5 +1,4 @@
 // Draws a run's pictures at the cursor. labs/grader/story/pictures/ computes and describes their data.
-import { placeOf } from '../model/messages.mjs';
 import { h } from '../view.mjs';
 import { calls } from './calls.mjs';
 import { deliveries } from './deliveries.mjs';
@@ -12,8 +11,7 @@ import { windows } from './windows.mjs';
 
 /**
  * @typedef {import('./scene.mjs').Scene} Scene
- * @typedef {{ topic: string, partition: number }} Partition
- * @typedef {{ kind: string, logs?: Partition[] } & Partial<Partition>} Picture
+ * @typedef {import('../model/result_parts.mjs').Figure} Picture
  *
  * @typedef {object} Run
  * @property {Picture[]} pictures
@@ -34,51 +32,41 @@ const kinds = { calls, deliveries, lag, owners, segments, tables, transactions, 
 /** @type {WeakMap<Run, Map<number | undefined, string | undefined>>} */
 const senders = new WeakMap();
 
-/** @type {(player: Player, frames: Set<number>, width: number) => Scene} */
-function sceneOf(player, frames, width) {
+/** @type {(player: Player, frames: Set<number>, width: number, until: number) => Scene} */
+function sceneOf(player, frames, width, until) {
   const { run, beat, beats } = player;
   if (!senders.has(run)) {
     senders.set(run, new Map(run.entries.map(({ frame, who }) => [frame, who])));
   }
   const failure = run.findings.find(({ rule, outcome }) => rule === player.rule && outcome === 'FAIL');
+  const place = (/** @type {number} */ time) => Math.min(run.place(time) / run.place(until), 1);
   return {
     time: beat.settled,
+    until,
     width,
     frames,
     quoted: [...(failure?.saw ?? '').matchAll(/"([^"]*)"/g)].map((match) => match[1]).filter(Boolean),
     wrong: failure?.records ?? [],
     sender: (frame) => run.cast.of(senders.get(run)?.get(frame)),
     go: (frame) => player.go(frame),
-    place: (time) => run.place(time),
-    seek: (place) => player.seek(beats.findLast(({ time }) => run.place(time) <= place) ?? beats[0]),
+    place,
+    seek: (to) => player.seek(beats.findLast(({ time }) => time <= until && place(time) <= to) ?? beats[0]),
     when: (time) => run.when(time),
   };
 }
 
-/** @type {(player: Player, frames: Set<number>, width: number) => object[]} */
-export function pictures(player, frames, width) {
-  if (player.run.pictures.length === 0 || width < 200) {
-    return [];
-  }
-  const scene = sceneOf(player, frames, width);
-  return player.run.pictures.map((picture) =>
-    h(
-      'figure',
-      { class: `picture of-${picture.kind}`, 'aria-label': picture.kind },
-      kinds[picture.kind](picture, scene),
-    ),
-  );
-}
-
 /**
- * Returns the partitions whose records a picture shows, so that they are not drawn a second time.
- * @type {(run: Run) => Set<string>}
+ * Draws one picture. Its time axis ends at `until`.
+ * @type {(picture: Picture, player: Player, frames: Set<number>, width: number, until?: number) => unknown}
  */
-export const picturedIn = (run) =>
-  new Set(
-    run.pictures.flatMap((picture) =>
-      (['calls', 'deliveries'].includes(picture.kind) ? [picture] : (picture.logs ?? [])).map(({ topic, partition }) =>
-        placeOf(topic, partition),
-      ),
-    ),
+export const figure = (picture, player, frames, width, until = Infinity) =>
+  width >= 200 &&
+  h(
+    'figure',
+    { class: `picture of-${picture.kind}`, 'aria-label': picture.kind },
+    kinds[picture.kind](picture, sceneOf(player, frames, width, until)),
   );
+
+/** @type {(player: Player, frames: Set<number>, width: number) => unknown[]} */
+export const pictures = (player, frames, width) =>
+  player.run.pictures.map((picture) => figure(picture, player, frames, width));

@@ -8,6 +8,7 @@ import { h } from '../view.mjs';
  *
  * @typedef {object} Scene
  * @property {number} time The time at the cursor.
+ * @property {number} until The time at which the time axis ends.
  * @property {number} width The picture's width in pixels.
  * @property {Set<number>} frames The frame numbers of the requests at the cursor.
  * @property {string[]} quoted The keys and values that the selected rule's failure names.
