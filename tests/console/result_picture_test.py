@@ -120,6 +120,26 @@ def test_missing_records_are_shown_beside_their_input(course, page):
     expect(row(shown, "more-cities").locator(".subject").first).to_have_text("1Noraburg")
 
 
+@pytest.mark.parametrize(
+    "lab, run, selector, text",
+    [
+        ("06", "step_1", ".of-segments svg", "segment 0"),
+        ("10", "step_2", ".subject", "takes 5200 ms"),
+        ("14", "step_1", ".log-row", "clicks"),
+        ("15", "step_3", ".log-row", "healthy leader="),
+        ("25", "step_3", ".of-replicas", "stopped"),
+    ],
+)
+def test_what_the_sentence_is_about_is_in_view_and_whole(lab, run, selector, text, course, page):
+    stored_runs.restore(course.state, lab, run)
+    begin(course, page, lab)
+    subject = region(page, "Picture of the run").locator(selector).first
+    expect(subject).to_contain_text(text)
+    expect(subject).to_be_in_viewport(ratio=0.99)
+    is_cut = "(one) => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight + 1"
+    assert not any(value.evaluate(is_cut) for value in subject.locator("span, td").all() if selector != ".log-row")
+
+
 def test_an_untried_step_is_neutral_and_a_repair_leads_back_to_the_open_step(course, page):
     course.order("start", "01", **{"in": "python"})
     program = course.folder / "main.py"

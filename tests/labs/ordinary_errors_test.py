@@ -40,7 +40,7 @@ def failure(state):
 @pytest.mark.parametrize(
     "language, statement, cause",
     [
-        ("sh", "fi", "does not compile.*yntax error"),
+        ("sh", "fi", "the script has a syntax error.*yntax error"),
         ("sh", "kill -SEGV $$", "the program crashed"),
         ("python", "{}['absent']", "main.py, line LINE: KeyError"),
         ("cpp", "*static_cast<volatile int*>(nullptr) = 1;", "the program crashed.*main.cc, line LINE: .*egmentation"),
