@@ -20,7 +20,7 @@ ABOUT_THE_CONSOLE = re.compile(
 QUOTATION = re.compile(r'(?<![\w*])(\*\*|\*|"|«)([^*"«»\n]{2,60}?)(?:\1|»)(?![\w*])')
 # In these documents and the exercises of compose/, a lowercase quotation is also a label, or one of TERMS.
 ONLY_ABOUT_THE_CONSOLE = ("notes/manual/console.md", "notes/manual/experiments.md")
-TERMS = {"node", "truncated", "узлом", "обрезал"}
+TERMS = {"Produce", "Fetch", "node", "truncated", "узлом", "обрезал"}
 LABELS_OF_OTHER_PROGRAMS = {
     *("Last Offset", "Leader Node", "In-sync Replica Nodes", "Under-replicated", "Configuration"),  # Kafdrop
 }
