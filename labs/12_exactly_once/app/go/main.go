@@ -23,7 +23,7 @@ func recordsOf(fetches kgo.Fetches) []*kgo.Record {
 	return fetches.Records()
 }
 
-// initTransactions prepares the producer. The broker refuses that while it aborts an old transaction.
+// initTransactions prepares the producer. The broker refuses while it aborts an old transaction.
 func initTransactions(ctx context.Context, session *kgo.GroupTransactSession) {
 	_, _, err := session.Client().ProducerID(ctx)
 	for tries := 1; err != nil && tries < 100; tries++ {
