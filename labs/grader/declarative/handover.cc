@@ -73,16 +73,15 @@ void send_by_partition(const Task& task, const Model& model, const Wave& wave, b
 }
 
 // Whether the first instance has had its chance to read a state that lacks the stalled transaction.
-// A client asks for the committed offsets after its assignment callback. A correct callback may also
-// wait for that transaction, and then asks for nothing until the commit arrives.
+// A client asks for the committed offsets after its assignment callback. If a callback waits for that
+// transaction, the commit never arrives, and the transaction's timeout ends it.
 bool has_had_its_chance(const Model& model) {
-  constexpr int64_t wait_us_max = 10'000'000;
   const Incarnation* second = latest_start(model, second_instance);
   const int64_t killed_us = second != nullptr ? second->ended_us : INT64_MAX;
   return std::ranges::any_of(model.requests, [&](const Fact& request) {
     const auto api = static_cast<kafka::ApiKey>(model.exchanges.at(request.frame - 1).header.api_key);
     return request.program == first_instance && request.arrived_us > killed_us &&
-           (api == kafka::ApiKey::OffsetFetch || request.arrived_us - killed_us > wait_us_max);
+           api == kafka::ApiKey::OffsetFetch;
   });
 }
 

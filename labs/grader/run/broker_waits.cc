@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 #include <vector>
 
 #include "labs/grader/model/action.h"
@@ -51,6 +52,16 @@ int64_t sessions_end_us(const Model& model) {
   return end_us;
 }
 
+// Returns whether the grader has killed that start of a program, and has not started another.
+bool is_gone(const Model& model, int incarnation) {
+  if (incarnation < 0) {
+    return false;
+  }
+  const auto starts = std::span(model.incarnations).subspan(static_cast<size_t>(incarnation));
+  return starts.front().is == ProgramState::Is::Killed &&
+         std::ranges::count(starts, starts.front().program, &Incarnation::program) == 1;
+}
+
 int64_t transactions_end_us(const Model& model) {
   const bool has_lost_node = find_deed<action::CutNode>(model) != nullptr;
   int64_t end_us = 0;
@@ -58,7 +69,7 @@ int64_t transactions_end_us(const Model& model) {
     const auto init = std::ranges::find(model.producer_inits, open.transactional_id,
                                         &ProducerInit::transactional_id);
     if (open.end == Transaction::End::Open && init != model.producer_inits.end() &&
-        (has_lost_node ||
+        (has_lost_node || is_gone(model, open.began.incarnation) ||
          has_planned_error(model, open.began.incarnation, open.began.frame, UINT64_MAX))) {
       end_us = std::max(end_us, open.began.arrived_us + (int64_t{init->timeout_ms} * 1000));
     }
