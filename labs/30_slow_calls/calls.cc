@@ -27,7 +27,17 @@ std::vector<FoundRecord> open_with(const std::vector<BankOrder>& orders, const R
   return open;
 }
 
-// Explains a program that began the other customers' calls only after the held call's answer.
+// Returns whether the program had acted on the held call's answer before it sent `charge`.
+bool has_used_held_answer(const std::vector<BankOrder>& orders, const Record& charge) {
+  const Fact* receipt = orders[kill_round.held].paid;
+  const std::vector<BankCall>& following = orders[kill_round.held + 1].calls;
+  return (receipt != nullptr && receipt->frame <= charge.frame) ||
+         (!following.empty() && following[0].charge->offset < charge.offset);
+}
+
+// Explains a program that began the other customers' calls only after the held call's answer. Silence
+// alone fails no program, because a slow one is silent, too. The order of its requests must show that
+// it makes one call at a time, or that it needed the answer.
 Finding waited_for_answer(const std::vector<BankOrder>& orders, const BankCall& held,
                           const BankCall& next, Failure failure) {
   failure.saw = msg(
@@ -39,6 +49,15 @@ Finding waited_for_answer(const std::vector<BankOrder>& orders, const BankCall& 
   const bool is_parallel = std::ranges::any_of(orders, [&](const BankOrder& order) {
     return !order.calls.empty() && open_with(orders, *order.calls[0].charge).size() > 1;
   });
+  if (is_parallel && !has_used_held_answer(orders, *next.charge)) {
+    Finding finding = not_reached(
+        failure.expected,
+        msg("the program began the other customers' calls only after the bank had held one for "
+            "five seconds, but it did not wait for that answer. Shorten the timeouts and pauses "
+            "in its loop"));
+    finding.is_up_to_program = true;
+    return finding;
+  }
   failure.advice =
       is_parallel
           ? msg("the program makes several calls at once, but one slow call stops it. Keep polling "

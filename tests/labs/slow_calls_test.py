@@ -1,5 +1,6 @@
-"""Lab 30 beyond its solutions: a suspended program, a trial, and Apache Kafka."""
+"""Lab 30 beyond its solutions: a suspended or slow program, a trial, and Apache Kafka."""
 
+import json
 import shutil
 
 import pytest
@@ -21,6 +22,18 @@ def test_a_program_that_is_suspended_during_the_held_call_passes(tmp_path):
     assert counted in main.read_text()
     main.write_text(main.read_text().replace(counted, counted + suspend))
     assert grade(tmp_path, "30", main.parent)[1]["outcome"] == "PASS"
+
+
+@pytest.mark.long
+def test_a_program_that_pauses_for_longer_than_the_hold_does_not_fail(tmp_path):
+    """Its clients keep sending requests, so until the bank answers, it looks like a program that waits for the answer."""
+    main = shutil.copytree(REFERENCE, tmp_path / "program") / "main.py"
+    last = "    commit_orders()\n"
+    pause = "    if len(orders) == 2 and orders[0].message.offset() == 0:\n        stopping.wait(10)\n"
+    assert last in main.read_text()
+    main.write_text(main.read_text().replace(last, last + pause))
+    _, verdict = grade(tmp_path, "30", main.parent)
+    assert verdict["outcome"] == "INCONCLUSIVE" and "did not wait for that answer" in json.dumps(verdict), verdict
 
 
 @pytest.mark.long
