@@ -6,7 +6,9 @@ import (
 	"errors"
 	"log"
 	"os"
+	"os/signal"
 	"strconv"
+	"syscall"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -120,6 +122,11 @@ func commitOrders() {
 		}
 	}
 	orders = unpaidOrders()
+}
+
+// catchSigterm returns a context that is done once SIGTERM arrives, and a function that stops catching it.
+func catchSigterm() (context.Context, context.CancelFunc) {
+	return signal.NotifyContext(ctx, syscall.SIGTERM)
 }
 
 func main() {

@@ -132,8 +132,13 @@ func commitOrders() {
 	}
 }
 
+// catchSigterm returns a context that is done once SIGTERM arrives, and a function that stops catching it.
+func catchSigterm() (context.Context, context.CancelFunc) {
+	return signal.NotifyContext(ctx, syscall.SIGTERM)
+}
+
 func main() {
-	running, cancel := signal.NotifyContext(ctx, syscall.SIGTERM)
+	running, cancel := catchSigterm()
 	defer cancel()
 	for len(orders) > 0 || running.Err() == nil {
 		if running.Err() == nil {
