@@ -195,6 +195,14 @@ def prints_exactly(pattern, texts):
     return check
 
 
+def recognizes_a_tombstone(trial):
+    trial.give_one_record()
+    producer = Producer(trial.settings)
+    producer.produce("weather", None, "Oslo", partition=2)
+    assert producer.flush(30) == 0
+    assert re.findall(r"Oslo is (\w+)", trial.run()) == ["cloudy", "deleted"]
+
+
 def leaves_its_group_at_sigterm(trial):
     trial.give_one_record()
     group = next(trial.groups)
@@ -343,6 +351,8 @@ CHECKS = {
     "30-step2": prints_exactly(r"frost -?\d", ["frost -3", "frost -1"]),
     "30-step3": leaves_its_group_at_sigterm,
     "31-step1": reads_two_records,
+    "31-step2": prints_exactly(r"warmest \d", ["warmest 9"]),
+    "31-step3": recognizes_a_tombstone,
 }
 # What the learner's program does next, where an example only prepares a value.
 SEQUELS = {

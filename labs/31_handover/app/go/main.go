@@ -34,7 +34,8 @@ func restore(partitions []int32) {
 // With BlockRebalanceOnPoll, it never runs while main handles orders.
 func onAssigned(_ context.Context, _ *kgo.Client, assigned map[string][]int32) {
 	partitions := assigned["orders"]
-	log.Println("assigned:", partitions) // TODO 2: another instance may have changed their totals.
+	log.Println("assigned:", partitions)
+	// TODO 2: another instance may have changed their totals.
 }
 
 // loadTiers loads each customer's tier into tiers.

@@ -25,7 +25,8 @@ class Rebalance implements ConsumerRebalanceListener {
   @Override
   public void onPartitionsAssigned(Collection<TopicPartition> assigned) {
     var partitions = assigned.stream().map(TopicPartition::partition).toList();
-    IO.println("assigned: " + partitions); // TODO 2: another instance may have changed their totals.
+    IO.println("assigned: " + partitions);
+    // TODO 2: another instance may have changed their totals.
   }
 
   @Override

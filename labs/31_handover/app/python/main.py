@@ -25,7 +25,8 @@ def restore(partitions: list[int]) -> None:
 def on_assign(_: Consumer, assigned: list[TopicPartition]) -> None:
     """The consumer calls this inside poll(), before it returns any order of the assigned partitions."""
     partitions = [one.partition for one in assigned]
-    print("assigned:", partitions)  # TODO 2: another instance may have changed their totals.
+    print("assigned:", partitions)
+    # TODO 2: another instance may have changed their totals.
 
 
 def load_tiers() -> None:
