@@ -118,6 +118,29 @@ Finding collision(const Fact& request, const Term& id) {
   return finding;
 }
 
+// Returns an empty message unless the group's assignment gave one instance all input.
+Message why_input_is_not_shared(const Task& task, const Model& model) {
+  const std::vector<Ownership> all = ownerships_of(model);
+  for (const Ownership& table : all) {
+    const auto is_own_input = [&](const Ownership& owned) {
+      return owned.program == table.program && owned.until_us >= table.until_us &&
+             task.inputs.contains(owned.topic);
+    };
+    if (task.tables.contains(table.topic) && std::ranges::none_of(all, is_own_input)) {
+      return msg("the group gave instance {} only partitions of the table {}, so the handover was "
+                 "not tested. Read the table with a second consumer, which joins no group",
+                 table.program, table.topic);
+    }
+  }
+  if (latest_start(model, second_instance) == nullptr ||
+      std::ranges::count(all, second_instance, &Ownership::program) > 0) {
+    return {};
+  }
+  return msg("the group gave instance 2 no partition, so the handover was not tested. In Kafka "
+             "Streams, use fewer num.stream.threads than partitions, and the default "
+             "acceptable.recovery.lag");
+}
+
 }  // namespace
 
 bool is_shared_wave(const Task& task, size_t wave) {
@@ -206,14 +229,11 @@ std::optional<Finding> unsettled_group(const Task& task, const Model& model, siz
                         msg("keep running when partitions are assigned or revoked")});
     }
   }
-  if (latest_start(model, second_instance) == nullptr ||
-      std::ranges::count(ownerships_of(model), second_instance, &Ownership::program) > 0) {
+  Message why = why_input_is_not_shared(task, model);
+  if (why.empty()) {
     return std::nullopt;
   }
-  Finding finding = not_reached(
-      expected, msg("the group gave instance 2 no partition, so the handover was not tested. In "
-                    "Kafka Streams, use fewer num.stream.threads than partitions, and the default "
-                    "acceptable.recovery.lag"));
+  Finding finding = not_reached(expected, std::move(why));
   finding.is_up_to_program = true;
   return finding;
 }
