@@ -29,7 +29,7 @@ def test_the_blue_buttons_lead_through_each_step_to_the_last_page(path, tmp_path
             if step in CHOSEN_DRILLS:
                 page.locator(BLUE_BUTTON).click()
                 expect(page).to_have_url(f"{course.address}/{CHOSEN_DRILLS[step].replace('-', '/')}")
-                expect(page.locator(BLUE_BUTTON)).to_have_text("Start the drill")
+                expect(page.get_by_role("main")).to_contain_text("You are on call")
             elif step.isdigit():
                 click_blue_button(page, "Start the lab")
                 expect(page.locator(".CodeMirror")).to_be_visible()

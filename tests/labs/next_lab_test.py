@@ -151,7 +151,7 @@ def test_after_the_paths_the_labs_follow_the_chapters_and_the_long_ones_come_las
     assert position_of(tmp_path)[1] == "19"
     mark_passed(tmp_path, *on_paths, "20")
     assert position_of(tmp_path)[1] == "05"
-    mark_passed(tmp_path, *ORDER)
+    mark_passed(tmp_path, *on_paths, *ORDER)
     assert kraftlab(tmp_path, "list").stdout.endswith("All passed.\n")
 
 
@@ -274,7 +274,7 @@ def test_watch_has_keys_for_hint_list_next_lab_and_quit(tmp_path):
         terminal.press("xр")  # a key without a meaning, and h on a Russian keyboard
         assert "Hint 2 of" in terminal.until_prompt()
         terminal.press("l")
-        assert "Next: ./lab start 01" in terminal.until_prompt()
+        assert "Then: ./lab start 01" in terminal.until_prompt()
         terminal.press("r")
         assert "FAIL" in terminal.until_prompt()
         terminal.press("n")

@@ -44,7 +44,7 @@ def test_a_lab_that_was_passed_stays_passed(release):
 
 
 def test_earlier_passes_appear_on_their_paths(release):
-    passed = {verdict["lab"] for verdict in release.verdicts.values() if verdict["outcome"] == "PASS"}
+    passed = {run[:2] for run, verdict in release.verdicts.items() if verdict["outcome"] == "PASS"}
     paths = json.loads(release.checkout.lab("list", "--json").stdout)["paths"]
     done = {path["id"]: [one["id"] for one in path["steps"] if one["kind"] == "lab" and one["done"]] for path in paths}
     assert done == {path: [step for step in steps if step in passed] for path, steps in STEPS.items()}
