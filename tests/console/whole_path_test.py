@@ -22,7 +22,8 @@ pytestmark = pytest.mark.long
 PATH = STEPS["first"]
 CLICKS_MAX = 40
 REPAIRS = {
-    "oslo": 'kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --topic orders --add-config max.message.bytes=100000',
+    "oslo": 'kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --topic orders '
+    "--add-config max.message.bytes=100000",
     "cairo": "./lab drill settings analytics group.id=analytics; ./lab drill restart analytics",
 }
 

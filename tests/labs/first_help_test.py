@@ -11,7 +11,7 @@ from support.folders import BUILD, ROOT
 COMMANDS = re.findall(r"^([a-z-]+) cmd_", (ROOT / "labs/cli/commands.txt").read_text(), re.MULTILINE)
 FIRST = "up console list start try grade watch hint quiz explain solution reset drill down"
 TOPICS = {
-    "labs": "list start try grade watch hint quiz explain evidence replay solution reset install-python progress "
+    "labs": "list path start try grade watch hint quiz explain evidence replay solution reset install-python progress "
     "doctor drill",
     "broker": "up down status env logs console tap diagnose reset-broker modernize completion",
     "clusters": "switch cluster",

@@ -1,4 +1,4 @@
-"""The way through the course in a terminal: paths, chapters, the next lab, commands without a number, the keys of watch."""
+"""The way through the course in a terminal: paths, the next lab, commands without a number, the keys of watch."""
 
 import contextlib
 import json

@@ -13,8 +13,8 @@ from labs.diagnoses.meanings import MEANINGS_BY_SYMPTOM
 from labs.diagnoses.scenario import RECORDINGS, Scenario
 from labs.summaries.totals import recorded_totals, reported_totals
 from support import stored_runs
-from support.diagnoses import PROGRAM, report_on
 from support.course_paths import STEPS
+from support.diagnoses import PROGRAM, report_on
 from support.folders import ROOT
 
 RECORDINGS_BYTES_MAX = 500_000

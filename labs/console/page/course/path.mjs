@@ -64,8 +64,7 @@ export function allPaths() {
 // Returns the next step of the learner's path. The server orders the steps, and this function only skips
 // those that are done or impossible in this browser alone.
 /** @type {(ahead?: Step[]) => Step | undefined} */
-export const nextStep = (ahead = position?.ahead ?? []) =>
-  shownSteps(ahead).find((step) => step.on_path && !step.done);
+export const nextStep = (ahead = position?.ahead ?? []) => shownSteps(ahead).find((step) => step.on_path && !step.done);
 
 /** @type {(shown: import('../place.mjs').App) => Promise<void>} */
 async function fetchPath(shown) {

@@ -26,7 +26,9 @@ const stage = (title, ...content) => h('li', { key: title }, h('h2', null, title
 const stages = () => [
   stage(
     t('Run the test'),
-    paragraph(t('In a terminal, go to the folder in which you ran `./lab up`, and run these commands. The test passes.')),
+    paragraph(
+      t('In a terminal, go to the folder in which you ran `./lab up`, and run these commands. The test passes.'),
+    ),
     copyable(setup),
   ),
   stage(
