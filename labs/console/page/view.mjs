@@ -4,7 +4,7 @@
 //
 //   h('button', { class: 'link', onclick: open }, 'Open')
 //
-// Properties: `key` keeps an element when its place in a list changes; `style` is an object; `drawn`
+// Properties: `key` keeps an element when its place in a list changes, and is never a translated text; `style` is an object; `drawn`
 // is called with the element after each drawing; on... are handlers; the rest are attributes. The same
 // description as before is not looked at again: who keeps a long one saves its drawing.
 //

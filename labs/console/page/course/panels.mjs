@@ -9,7 +9,7 @@ import { outcomeOf } from './words.mjs';
 /** @typedef {import('../places/lab.mjs').default} LabPlace */
 
 /** @type {(name: string, ...children: unknown[]) => unknown} */
-const panel = (name, ...children) => h('section', { key: name, class: 'panel', 'aria-label': name }, children);
+const panel = (name, ...children) => h('section', { class: 'panel', 'aria-label': name }, children);
 
 /**
  * @param {LabPlace} place

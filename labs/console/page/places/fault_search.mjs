@@ -21,7 +21,7 @@ pytest --every-fault test_totals.py::test_fixed_totals`;
 const paragraph = (text) => h('p', null, withCode(text));
 
 /** @type {(title: string, ...content: unknown[]) => unknown} */
-const stage = (title, ...content) => h('li', { key: title }, h('h2', null, title), content);
+const stage = (title, ...content) => h('li', null, h('h2', null, title), content);
 
 const stages = () => [
   stage(

@@ -122,10 +122,16 @@ export default class LogExperimentPlace {
     return log && log.topic_id === id ? log : undefined;
   }
 
+  // While the topics are unknown, the fields stay as they were.
+  get hasFields() {
+    const { remembered } = this.orders;
+    return Boolean(this.next === undefined ? remembered && remembered.topic_id === this.scene.topic_id : this.ownLog);
+  }
+
   /** @returns {[string, Action][]} */
   get buttons() {
     const { playground, buttons } = this.script();
-    return this.ownLog
+    return this.hasFields
       ? [...buttons(this.typed), [t('New topic'), playground]]
       : [[t('Create a topic for your own ideas'), playground]];
   }
@@ -141,19 +147,20 @@ export default class LogExperimentPlace {
       };
       return h('label', { key: name }, `${title} `, h('input', { size: 8, value: this.typed[name], oninput }));
     };
+    const isOff = Boolean(guide.taken) || this.next === undefined;
     /** @type {(action: Action) => unknown} */
-    const take = (action) => guide.taken || guide.take({ words: '', act: () => this.play(action) });
+    const take = (action) => isOff || guide.taken || guide.take({ words: '', act: () => this.play(action) });
     // The first button submits the form, so Enter in a field presses it.
     /** @type {(button: [string, Action], index: number) => unknown} */
     const button = ([title, action], index) => {
       const own = index > 0 && { type: 'button', onclick: () => take(action) };
-      return h('button', { key: index, class: 'plain', 'aria-disabled': `${Boolean(guide.taken)}`, ...own }, title);
+      return h('button', { key: index, class: 'plain', 'aria-disabled': `${isOff}`, ...own }, title);
     };
     const onsubmit = () => take(this.buttons[0][1]);
     return h(
       'form',
       { key: 'tools', class: 'tools', role: 'group', 'aria-label': t('Your own run'), onsubmit },
-      this.ownLog && [field('key', t('Key')), field('value', t('Value'))],
+      this.hasFields && [field('key', t('Key')), field('value', t('Value'))],
       this.buttons.map(button),
     );
   }
@@ -206,7 +213,7 @@ export default class LogExperimentPlace {
     const { app, guide } = this;
     const logs = guide.finding?.moment ?? (this.ownLog && this.scene);
     return [
-      !guide.isRunning && !app.console.read_only && this.next !== undefined && this.controls(),
+      !guide.isRunning && !app.console.read_only && (this.next !== undefined || this.hasFields) && this.controls(),
       logs && this.picture(logs),
       this.terminal.view(),
       logs &&

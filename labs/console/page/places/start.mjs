@@ -29,7 +29,7 @@ async function sendMessage(text) {
 
 /** @type {(name: string, role: string, ...children: unknown[]) => unknown} */
 const station = (name, role, ...children) =>
-  h('section', { key: name, class: 'station', 'aria-label': name }, h('h3', null, name), h('p', null, role), children);
+  h('section', { class: 'station', 'aria-label': name }, h('h3', null, name), h('p', null, role), children);
 
 /** @type {(isUsed: boolean) => unknown} */
 const arrow = (isUsed) => h('i', { class: `arrow ${isUsed ? 'used' : ''}`, 'aria-hidden': 'true' });

@@ -91,7 +91,7 @@ export class LiveTimeline {
     const election = shown[lastElectionIn(shown)];
     /** @type {(words: string, isOff: boolean, act: () => void) => unknown} */
     const button = (words, isOff, act) =>
-      h('button', { key: words, class: 'plain', 'aria-disabled': `${isOff}`, onclick: () => isOff || act() }, words);
+      h('button', { class: 'plain', 'aria-disabled': `${isOff}`, onclick: () => isOff || act() }, words);
     return h(
       'div',
       { class: 'quorum-controls', role: 'group', 'aria-label': t('Steps of the quorum') },
