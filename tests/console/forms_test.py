@@ -11,13 +11,14 @@ from urllib.parse import urlsplit
 import pytest
 from fake_console import PAGE
 from known_forms import FORM_ELEMENTS, FORMS, WITHOUT_TYPING, Form
-from playwright.sync_api import Locator, Page, Route, expect
+from playwright.sync_api import ElementHandle, Locator, Page, Route, expect
 
 from support import nodes
 from support.clusters import wait_until
 from support.course_console import CourseConsole
 
 REFUSAL = {"error": "the test refuses this", "next": "try again"}
+OUTAGE = {"error": "the test has an outage", "next": "wait"}
 CONTROL = re.compile(r"\b(?:h|createElement)\(\s*(?:[^,()]*\? )?'(form|input|textarea|select)'")
 STATE = """(field) => ({
   isShown: field.isConnected, hasFocus: field === document.activeElement, checked: field.checked,
@@ -50,6 +51,7 @@ class Visit:
     def __init__(self, page: Page, form: Form) -> None:
         self.page, self.form = page, form
         self.held: list[Route] = []
+        self.fields: list[ElementHandle] = []
         self.sent = 0
         self.holds = True
         self.is_down = False
@@ -57,14 +59,14 @@ class Visit:
 
     def respond(self, route: Route) -> None:
         request = route.request
-        if self.form.request and re.match(self.form.request, f"{request.method} {request.url}"):
+        if self.fields and self.form.request and re.match(self.form.request, f"{request.method} {request.url}"):
             self.sent += 1
             if self.holds:
                 self.held.append(route)
             else:
                 route.fulfill(status=400, json=REFUSAL)
         elif self.is_down:
-            route.fulfill(status=400, json=REFUSAL)
+            route.fulfill(status=503, json=OUTAGE)
         elif answer := self.form.answers.get(urlsplit(request.url).path):
             route.fulfill(json=answer)
         else:
@@ -76,7 +78,6 @@ class Visit:
     def fill_in(self) -> None:
         for name in self.form.opens:
             self.page.get_by_role("button", name=name, exact=True).click()
-        self.fields = []
         for selector, keys in self.form.keys.items():
             field = self.field(selector)
             field.focus()
@@ -92,8 +93,8 @@ class Visit:
         self.page.evaluate(DRAWN)
         return [field.evaluate(STATE) for field in self.fields]
 
-    def wait_for_refreshes(self) -> None:
-        for _ in range(2):
+    def wait_for_refreshes(self, count: int) -> None:
+        for _ in range(count):
             with self.page.expect_response(re.compile(self.form.refresh)):
                 pass
 
@@ -122,6 +123,7 @@ def visit(request: pytest.FixtureRequest, served: CourseConsole, new_page: Calla
 
 def check_submission(visit: Visit, typed: list[object]) -> None:
     page = visit.page
+    expect(visit.button()).to_be_enabled()
     with page.expect_request(lambda request: bool(re.match(visit.form.request, f"{request.method} {request.url}"))):
         if visit.form.is_form:
             page.keyboard.press("Enter")
@@ -139,13 +141,13 @@ def check_submission(visit: Visit, typed: list[object]) -> None:
     expect(visit.button()).to_be_enabled()
     visit.button().dblclick(delay=100)  # The response comes between the two clicks.
     expect(visit.button()).to_be_enabled()
-    visit.wait_for_refreshes()
+    visit.wait_for_refreshes(1)
     assert visit.sent == 2, "a double click has not sent one request"
 
 
 def test_a_form_keeps_what_was_typed_and_sends_it_once(visit: Visit) -> None:
     page, typed = visit.page, visit.state()
-    visit.wait_for_refreshes()
+    visit.wait_for_refreshes(2)
     assert visit.state() == typed, "a refresh has changed the form"
 
     for language in ("ru", "en"):
@@ -153,13 +155,16 @@ def test_a_form_keeps_what_was_typed_and_sends_it_once(visit: Visit) -> None:
         expect(page.locator("html")).to_have_attribute("lang", language)
         assert visit.state() == typed, "the language has changed the form"
 
+    visit.is_down = True
+    page.locator("select.language").select_option("en")  # This asks the console on each page.
+    visit.wait_for_refreshes(1)
+    expect(page.get_by_text(OUTAGE["error"]).first).to_be_visible()
+    assert visit.state() == typed, "an outage has changed the form"
+    visit.is_down = False
+    visit.wait_for_refreshes(1)
+
     if visit.form.request:
         check_submission(visit, typed)
-    else:
-        visit.is_down = True
-        page.locator("select.language").select_option("ru")
-        expect(page.get_by_text(REFUSAL["error"]).first).to_be_visible()
-        assert visit.state() == typed, "the error has changed the form"
 
 
 def test_each_form_of_the_page_is_known() -> None:

@@ -84,12 +84,12 @@ FORMS = {
         "Preview",
         "GET .*/reset",
     ),
-    "find-partition": Form("places/cluster", "/cluster", {"[type=search]": "orde"}, "/api/cluster", is_form=False),
+    "find-partition": Form("places/cluster", "/cluster", {"[type=search]": "orde"}, "/api/customers", is_form=False),
     "cut-link": Form(
         "cluster/orders",
         "/cluster",
         {"[name=link]": "2"},
-        "/api/cluster",
+        "/api/customers",
         (),
         "Cut",
         "POST .*/cluster/cut",
@@ -99,7 +99,7 @@ FORMS = {
         "cluster/customers",
         "/cluster",
         {"label:has-text('acks') select": "0"},
-        "/api/cluster",
+        "/api/customers",
         (),
         "Start customers",
         "POST .*/customers/start",
@@ -119,7 +119,7 @@ FORMS = {
         "places/log_experiment",
         "/experiments/partitions",
         {"label:has-text('Key') input": "eve", "label:has-text('Value') input": "figs"},
-        "/log",
+        r"/topics\?names",
         ("Create a topic for your own ideas",),
         "Send",
         "POST .*/records",
@@ -135,7 +135,7 @@ FORMS = {
         answers=IN_A_DRILL,
     ),
     "start-lab": Form(
-        "course/panels", "/lab/02", {"[name=starter]:checked": " "}, ON_LAB_PAGE, (), "Start the lab", "POST .*/start"
+        "course/panels", "/lab/02", {"[name=starter]:checked": " "}, ON_LAB_PAGE, ("Change it",), "Start the lab", "POST .*/start"
     ),
     "answers": Form(
         "course/answers_form",

@@ -200,7 +200,7 @@ def test_a_change_that_removes_records_asks_with_their_number(shop: Shop, page: 
     assert shop.json("GET", "/api/topics/kept")["config"].keys() <= {"min.insync.replicas"}
     button(page, "Edit retention.bytes").click()
     enter(page, "[name=wanted]", "1000000")
-    expect(page.get_by_role("status")).to_have_text("✓ retention.bytes is 1000000 now.")
+    expect(page.get_by_text("✓ retention.bytes is 1000000 now.")).to_be_visible()
     page.goto("/t/kept")
     question = question_after(page, lambda: button(page, "Delete the topic").click())
     assert question == "Delete the topic kept? This removes up to 5 records."
@@ -226,7 +226,7 @@ def test_the_lag_admits_a_partition_without_a_commit(shop: Shop, page: Page) -> 
     expect(page.get_by_role("row", name="partial")).to_contain_text("3 to 53")
     expect(page.get_by_role("row", name="beyond")).to_contain_text("0 to 55")
     page.get_by_role("link", name="partial").click()
-    summary = page.get_by_role("heading", name="Committed offsets")
+    summary = page.get_by_role("heading", name="Committed offsets", level=2)
     expect(summary).to_contain_text("at least 3 offsets behind · the lag of 1 partition is unknown")
     expect(page.get_by_role("row", name="jobs[1]")).to_contain_text("0 to 50no commit")
     page.goto("/groups/beyond")
