@@ -110,7 +110,7 @@ def test_link_to_a_frame_that_decided_two_rules_opens_the_failed_one(console):
          finding("08.2", "FAIL", saw=f"frame {frame}: two")], "FAIL"), f"/run/1#f{frame}")
     expect(page.get_by_role("heading", level=1)).to_contain_text("Failed:")
     page.get_by_role("button", name="✓ 08.1").click()
-    expect(page.get_by_role("heading", level=1)).to_contain_text("Passed:")
+    expect(page.get_by_role("heading", level=1)).to_contain_text("Failed, but this rule passed:")
     expect(page.get_by_role("region", name="Verdict")).not_to_contain_text("for a failure")
 
 
