@@ -53,8 +53,8 @@ ADAPTATIONS = {
 }
 
 
-def cases(*languages):
-    found = {(one.lab, one.language) for one in EXAMPLES if one.lab in LABS and one.language in languages}
+def cases(*languages, labs=LABS):
+    found = {(one.lab, one.language) for one in EXAMPLES if one.lab in labs and one.language in languages}
     return sorted(found)
 
 
@@ -171,7 +171,7 @@ def test_pasted_examples_in_python_pass_once_they_are_adapted(lab, language, tmp
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("lab, language", cases("sh", "cpp", "go", "java"))
+@pytest.mark.parametrize("lab, language", cases("sh", "cpp", "go", "java", labs=[*LABS, "30", "31"]))
 def test_pasted_examples_compile(lab, language, tmp_path, new_page):
     skip_without(language if language in ("go", "java") else "")
     work = with_pasted_examples(lab, language, tmp_path, new_page)
