@@ -1,4 +1,4 @@
-"""The restart, the handover and the tables of a declarative lab: their format, and the runs that no stored run shows."""
+"""The restart, the handover and the tables of a declarative lab: their format, and what no stored run shows."""
 
 import json
 import lzma
@@ -64,7 +64,9 @@ def test_each_instance_has_its_own_state_folder_and_the_table_is_compacted(tmp_p
 @pytest.mark.long
 def test_a_trial_gets_the_input_of_all_stages_without_a_handover(tmp_path):
     program = shutil.copytree(LAB / "app/python", tmp_path / "program")
-    edit(program / "main.py", "    count(order)\n", '    count(order)\n    print("counted by", os.environ["INSTANCE"])\n')
+    edit(
+        program / "main.py", "    count(order)\n", '    count(order)\n    print("counted by", os.environ["INSTANCE"])\n'
+    )
     done = kraftlab(tmp_path, "try", "31", "--solution", program)
     assert (done.stdout + done.stderr).count("counted by 1") == 24, done
 
@@ -83,6 +85,8 @@ def test_an_instance_without_partitions_makes_the_run_inconclusive(tmp_path, com
     skip_without("java")
     (tmp_path / "compiled").symlink_to(compiled)
     program = shutil.copytree(LAB / "author/unusual_streams", tmp_path / "program")
-    edit(program / "Main.java", "  return settings;", '  settings.put("acceptable.recovery.lag", 0);\n  return settings;')
+    edit(
+        program / "Main.java", "  return settings;", '  settings.put("acceptable.recovery.lag", 0);\n  return settings;'
+    )
     _, verdict = grade(tmp_path, "31", program, timeout=400)
     assert verdict["outcome"] == "INCONCLUSIVE" and "acceptable.recovery.lag" in json.dumps(verdict), verdict

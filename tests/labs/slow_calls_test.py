@@ -26,7 +26,7 @@ def test_a_program_that_is_suspended_during_the_held_call_passes(tmp_path):
 
 @pytest.mark.long
 def test_a_program_that_pauses_for_longer_than_the_hold_does_not_fail(tmp_path):
-    """Its clients keep sending requests, so until the bank answers, it looks like a program that waits for the answer."""
+    """Its clients keep sending requests, so until the bank answers, it looks like a program that waits."""
     main = shutil.copytree(REFERENCE, tmp_path / "program") / "main.py"
     last = "    commit_orders()\n"
     pause = "    if len(orders) == 2 and orders[0].message.offset() == 0:\n        stopping.wait(10)\n"

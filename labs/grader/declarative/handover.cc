@@ -79,7 +79,8 @@ bool has_had_its_chance(const Model& model) {
   const Incarnation* second = latest_start(model, second_instance);
   const int64_t killed_us = second != nullptr ? second->ended_us : INT64_MAX;
   return std::ranges::any_of(model.requests, [&](const Fact& request) {
-    const auto api = static_cast<kafka::ApiKey>(model.exchanges.at(request.frame - 1).header.api_key);
+    const auto api =
+        static_cast<kafka::ApiKey>(model.exchanges.at(request.frame - 1).header.api_key);
     return request.program == first_instance && request.arrived_us > killed_us &&
            api == kafka::ApiKey::OffsetFetch;
   });
@@ -107,12 +108,12 @@ void send_late_write(const Task& task, const Model& model, std::vector<Action>& 
 }
 
 Finding collision(const Fact& request, const Term& id) {
-  Finding finding = fail_with(
-      {msg("each instance has its own {}", id),
-       msg("frame {}: the two instances use the same {}, so one fences the other", request.frame,
-           id),
-       msg("add the variable INSTANCE to the {}", id)},
-      true);
+  Finding finding =
+      fail_with({msg("each instance has its own {}", id),
+                 msg("frame {}: the two instances use the same {}, so one fences the other",
+                     request.frame, id),
+                 msg("add the variable INSTANCE to the {}", id)},
+                true);
   finding.headline = msg("the instances fence each other");
   finding.is_diagnosed = true;
   return finding;
@@ -127,18 +128,20 @@ Message why_input_is_not_shared(const Task& task, const Model& model) {
              task.inputs.contains(owned.topic);
     };
     if (task.tables.contains(table.topic) && std::ranges::none_of(all, is_own_input)) {
-      return msg("the group gave instance {} only partitions of the table {}, so the handover was "
-                 "not tested. Read the table with a second consumer, which joins no group",
-                 table.program, table.topic);
+      return msg(
+          "the group gave instance {} only partitions of the table {}, so the handover was "
+          "not tested. Read the table with a second consumer, which joins no group",
+          table.program, table.topic);
     }
   }
   if (latest_start(model, second_instance) == nullptr ||
       std::ranges::count(all, second_instance, &Ownership::program) > 0) {
     return {};
   }
-  return msg("the group gave instance 2 no partition, so the handover was not tested. In Kafka "
-             "Streams, use fewer num.stream.threads than partitions, and the default "
-             "acceptable.recovery.lag");
+  return msg(
+      "the group gave instance 2 no partition, so the handover was not tested. In Kafka "
+      "Streams, use fewer num.stream.threads than partitions, and the default "
+      "acceptable.recovery.lag");
 }
 
 }  // namespace
@@ -179,7 +182,8 @@ void continue_handover(const Task& task, const Model& model, size_t wave,
   send_by_partition(task, model, waves_of(task)[wave], !is_late || has_stalled, due);
   const auto commit = has_stalled ? stalled_commit(model) : std::nullopt;
   const Transaction* open = commit ? transaction_of(model, *commit) : nullptr;
-  if (commit && open != nullptr && open->end == Transaction::End::Open && has_had_its_chance(model)) {
+  if (commit && open != nullptr && open->end == Transaction::End::Open &&
+      has_had_its_chance(model)) {
     due.push_back(delivery_of(*commit));
   }
 }

@@ -59,12 +59,14 @@ bool diagnose_table(const Task& task, const Model& model, const Record& wrong, F
     return true;
   }
   finding.headline = msg("the program wrote before it had loaded the table");
-  finding.saw = msg("{}. The program had not received offset {} in partition {} of {}, which has "
-                    "that key",
-                    finding.saw, row->offset, row->partition, row->topic);
-  finding.advice = msg("at each start, read all partitions of {} from the beginning to their end "
-                       "offsets, and only then handle input. An empty poll is not the end",
-                       row->topic);
+  finding.saw =
+      msg("{}. The program had not received offset {} in partition {} of {}, which has "
+          "that key",
+          finding.saw, row->offset, row->partition, row->topic);
+  finding.advice =
+      msg("at each start, read all partitions of {} from the beginning to their end "
+          "offsets, and only then handle input. An empty poll is not the end",
+          row->topic);
   return true;
 }
 
@@ -84,16 +86,17 @@ void explain_missed_state(const Model& model, const Record& wrong, const Record&
   if (previous.program == wrong.program) {
     finding.headline = msg("the restarted program lost part of its state");
     finding.fault = msg("the grader restarted the program after frame {}", previous.frame);
-    finding.advice = msg("memory and local files do not survive a restart. Restore the state from "
-                         "Kafka before you handle a partition's input");
+    finding.advice =
+        msg("memory and local files do not survive a restart. Restore the state from "
+            "Kafka before you handle a partition's input");
     diagnose_slow_restore(model, wrong, finding);
     return;
   }
   finding.headline = msg("the state did not follow its partition");
-  finding.fault = msg("instance {} owned the partition, and wrote {} in frame {}. Then the "
-                      "partition moved to instance {}",
-                      previous.program, shown(previous.value.value_or("")), previous.frame,
-                      wrong.program);
+  finding.fault =
+      msg("instance {} owned the partition, and wrote {} in frame {}. Then the "
+          "partition moved to instance {}",
+          previous.program, shown(previous.value.value_or("")), previous.frame, wrong.program);
   const auto commit = stalled_commit(model);
   const Transaction* late = commit ? transaction_of(model, *commit) : nullptr;
   if (late != nullptr && late->ended.frame < wrong.frame &&
@@ -112,8 +115,9 @@ void explain_missed_state(const Model& model, const Record& wrong, const Record&
 }
 
 bool diagnose_restore(const Model& model, const Record& wrong, Finding& finding) {
-  const Record* previous = last_before(
-      model, wrong, [&](const Record& one) { return one.topic == wrong.topic && one.by_program(); });
+  const Record* previous = last_before(model, wrong, [&](const Record& one) {
+    return one.topic == wrong.topic && one.by_program();
+  });
   if (previous == nullptr || previous->incarnation == wrong.incarnation) {
     return false;
   }
@@ -126,17 +130,19 @@ bool diagnose_restore(const Model& model, const Record& wrong, Finding& finding)
   });
   if (late == nullptr || !had_received(model, wrong, *late)) {
     finding.headline = msg("the program read its state, but did not continue from it");
-    finding.advice = msg("instance {} had received the previous value of this key, {}. Check that "
-                         "your restore keeps it",
-                         wrong.program, shown(previous->value.value_or("")));
+    finding.advice =
+        msg("instance {} had received the previous value of this key, {}. Check that "
+            "your restore keeps it",
+            wrong.program, shown(previous->value.value_or("")));
     return true;
   }
   finding.headline = msg("the program continued from an outdated state");
-  finding.fault = msg("an earlier owner's write of {} arrived late, in frame {}, after the newer {}",
-                      shown(late->value.value_or("")), late->frame,
-                      shown(previous->value.value_or("")));
-  finding.advice = msg("the last record of a key is not always its newest state. Write the input's "
-                       "offset into each output, and restore the record with the highest offset");
+  finding.fault =
+      msg("an earlier owner's write of {} arrived late, in frame {}, after the newer {}",
+          shown(late->value.value_or("")), late->frame, shown(previous->value.value_or("")));
+  finding.advice =
+      msg("the last record of a key is not always its newest state. Write the input's "
+          "offset into each output, and restore the record with the highest offset");
   return true;
 }
 
@@ -159,8 +165,9 @@ bool diagnose_stale_state(const Task& task, const Model& model, const ExpectedTo
       !diagnose_restore(model, wrong, finding)) {
     return false;
   }
-  finding.expected = msg("{} with the key {}",
-                         shown(wanted.records[missing->index].value.value_or("")), shown(*wrong.key));
+  finding.expected =
+      msg("{} with the key {}", shown(wanted.records[missing->index].value.value_or("")),
+          shown(*wrong.key));
   finding.is_diagnosed = true;
   return true;
 }

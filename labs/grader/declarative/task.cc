@@ -214,8 +214,9 @@ void check_waves(const Field& list, const Task& task, size_t stage) {
       }
     }
   }
-  list.require(count == task.stages[stage].waves(),
-               fmt::format("must have at least {} inputs with outputs", task.stages[stage].waves()));
+  list.require(
+      count == task.stages[stage].waves(),
+      fmt::format("must have at least {} inputs with outputs", task.stages[stage].waves()));
 }
 
 // 80.0 and 80 are the same number.
@@ -318,7 +319,8 @@ Task parse_task(const std::string& file, const std::string& text) {
   lab["stages"].require(!task.stages.empty() && task.stages.size() <= stages_max,
                         fmt::format("must be 1 to {} [[stages]] tables", stages_max));
   if (faults.contains("handover")) {
-    lab["stages"].require(!faults.contains("rebalance"), "must not have both handover and rebalance");
+    lab["stages"].require(!faults.contains("rebalance"),
+                          "must not have both handover and rebalance");
     table["instances"].require(task.instances == 2, "must be 2 if a stage has the fault handover");
     table["inputs"].require(
         std::ranges::any_of(task.inputs, [](const auto& topic) { return topic.second > 1; }),
