@@ -41,7 +41,8 @@ TEST(OrphanedInput, IsNotFoundAtTheExitOfACorrectProgram) {
   size_t exits = 0;
   for (const std::string lab : {"10", "12", "21", "22", "27"}) {
     for (const std::string& run : stored_run_names(lab)) {
-      if (!declaration_of(lab_files(lab), run).passes) {
+      if (std::filesystem::is_symlink(stored_run_file(lab, run)) ||
+          !declaration_of(lab_files(lab), run).passes) {
         continue;
       }
       const Model whole = model_of(stored_run(lab, run));

@@ -205,7 +205,7 @@ TEST_F(FirstMessage, ReadingFromTheEndFailsRule4) {
   create_topic();
   produce(cities());
   fetch(12, {});
-  expect_fail("01.4", "asks from offset 12; 0 of 12 records came");
+  expect_fail("01.4", "starts at offset 12; 0 of 12 records came");
 }
 
 TEST_F(FirstMessage, WaitingAtTheEndDoesNotStopTheRunBecauseAConsumerMayRewind) {
