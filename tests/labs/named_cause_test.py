@@ -32,6 +32,6 @@ def test_a_tools_error_in_the_condition_of_a_loop(tmp_path):
 
 
 def test_a_wrong_argument_for_a_helper_of_the_starter(tmp_path):
-    wrong = 'write("paid", message.key(), answer, {"attempts": 1})'
-    lines, line = graded(tmp_path, "21", "python", "main.py", r'write\("paid", .*', wrong)
+    wrong = 'write("retry", message.key(), 1, {})'
+    lines, line = graded(tmp_path, "21", "python", "main.py", r"answer = bank.charge.*", wrong)
     assert re.match(rf"error main.py, line {line}: TypeError", lines[1]), lines

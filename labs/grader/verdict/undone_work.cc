@@ -1,14 +1,12 @@
 #include "labs/grader/verdict/undone_work.h"
 
 #include <algorithm>
-#include <cctype>
 #include <sstream>
 #include <string>
 
 #include "labs/grader/model/share_view.h"
 #include "labs/grader/verdict/ending.h"
 #include "labs/grader/verdict/last_start.h"
-#include "labs/grader/verdict/planned_errors.h"
 #include "labs/local/os/text_columns.h"
 
 namespace kraftlab {
@@ -78,34 +76,6 @@ bool error_precedes_rule(const Model& model, const ProgramError& error, const Fi
                                         : is_builtin_error(error) || !has_begun;
 }
 
-// Returns only the letters, in lower case: clients print INVALID_RECORD or InvalidRecordException.
-std::string letters_of(std::string_view text) {
-  std::string letters;
-  for (const unsigned char one : text) {
-    if (std::isalpha(one) != 0) {
-      letters += static_cast<char>(std::tolower(one));
-    }
-  }
-  return letters;
-}
-
-// Returns the last request that a planned fault gave the error which the program has printed, or
-// null.
-const Exchange* injection_of(const Model& model, const ProgramError& error) {
-  const LabCode* lab = find_lab(model.run.lab);
-  const bool is_declared =
-      lab != nullptr && !planned_error_in(error.text, planned_errors_of(*lab, model.run)).empty();
-  const std::string printed = letters_of(error.text);
-  const Exchange* found = nullptr;
-  for (const Exchange& exchange : model.exchanges) {
-    if (exchange.fault.is(FaultAction::Error) &&
-        (is_declared || printed.contains(letters_of(kafka::name(exchange.fault.plan().error))))) {
-      found = &exchange;
-    }
-  }
-  return found;
-}
-
 }  // namespace
 
 bool lead_with_error(const Model& model, const ProgramError& error, Finding& finding) {
@@ -117,12 +87,6 @@ bool lead_with_error(const Model& model, const ProgramError& error, Finding& fin
   }
   const bool precedes = error_precedes_rule(model, error, finding);
   const bool leads = precedes || (!is_settled && finding.fault.empty());
-  if (const Exchange* injected = leads && !precedes ? injection_of(model, error) : nullptr) {
-    finding.headline = msg("the program ended at {}, an error that the lab injected",
-                           kafka::name(injected->fault.plan().error));
-    finding.fault = model.fault_line(Frame{injected->frame});
-    return false;
-  }
   if (leads) {
     finding.headline = msg("the program failed: {}", first_words_of(sentence_of(error)));
   }

@@ -9,7 +9,6 @@ namespace kraftlab {
 
 // Makes the program's error the headline, and removes advice that the error makes pointless. A wrong
 // request before the error stays the headline, and so does a wrong reaction to a planned fault.
-// An error that the lab has injected is named as such, and the rule's advice stays.
 // Returns whether the error has become the headline.
 bool lead_with_error(const Model& model, const ProgramError& error, Finding& finding);
 
