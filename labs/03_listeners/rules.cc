@@ -193,26 +193,14 @@ Message forwarded_port(const Model& model, const std::string& place) {
   return {};
 }
 
-// Explains why the place got no address at all.
-Finding told_nothing(const Model& model, const std::string& place, const Message& expected) {
+// Says what to change about an advertised address that works in neither place.
+Message advice_for_address(const Model& model, const AdvertisedAddress& told, const Message& why) {
   const std::vector<ClientListener> listeners = client_listeners(model);
-  const auto is_silent = [](const ClientListener& one) { return one.advertised.empty(); };
-  // Without KAFKA_ADVERTISED_LISTENERS, each listener advertises its own address.
-  if (!std::ranges::all_of(listeners, is_silent)) {
-    for (const Fact& request : from_place(model.requests, place)) {
-      const std::string& name = model.exchanges.at(request.frame - 1).listener;
-      const auto used = std::ranges::find(listeners, name, &ClientListener::name);
-      if (used != listeners.end() && is_silent(*used)) {
-        return fail_with({expected,
-                          msg("frame {}: {} uses the listener {}, which advertises no address",
-                              request.frame, place, name),
-                          msg("add an entry for {} to KAFKA_ADVERTISED_LISTENERS", name)},
-                         true);
-      }
-    }
-  }
-  return fail_with({expected, msg("the broker sent no Metadata response to {}", place),
-                    msg("does the program ask the broker for anything?")});
+  const auto has_entry = [](const ClientListener& one) { return !one.advertised.empty(); };
+  const auto used = std::ranges::find(listeners, told.listener, &ClientListener::name);
+  return used != listeners.end() && !has_entry(*used) && std::ranges::any_of(listeners, has_entry)
+             ? msg("add an entry for {} to KAFKA_ADVERTISED_LISTENERS", told.listener)
+             : msg("check KAFKA_ADVERTISED_LISTENERS: {}", why);
 }
 
 // A wrong address ends the run once the program has acted on it: one that sends without dialling
@@ -223,7 +211,8 @@ Finding told_well(const Model& model, const std::string& place, std::string_view
   const Message expected =
       msg("the program {} gets an advertised address that it can reach", place);
   if (addresses.empty()) {
-    return told_nothing(model, place, expected);
+    return fail_with({expected, msg("the broker sent no Metadata response to {}", place),
+                      msg("does the program ask the broker for anything?")});
   }
   const auto line_of = [](const AdvertisedAddress& told) {
     return msg("frame {}: listener {} advertises {}", told.frame, told.listener, told.address);
@@ -241,7 +230,7 @@ Finding told_well(const Model& model, const std::string& place, std::string_view
     return fail_with({expected, with_compose_remarks(saw, model),
                       canonical_address(told.address).starts_with(other_host)
                           ? (edits.empty() ? advice : edits)
-                          : msg("check KAFKA_ADVERTISED_LISTENERS: {}", why)},
+                          : advice_for_address(model, told, why)},
                      !looked.empty() || has_dialled(model, place, told.address));
   }
   return pass_with(expected, line_of(addresses.front()), addresses.front());
@@ -258,8 +247,11 @@ Finding inside_is_told_well(const Model& model) {
 Finding outside_is_told_well(const Model& model) {
   return told_well(
       model, "outside", "broker:",
-      msg("the name broker does not exist outside. The program there needs a listener of its own, "
-          "which advertises localhost in KAFKA_ADVERTISED_LISTENERS"));
+      client_listeners(model).size() < 2
+          ? msg("the name broker does not exist outside. The program there needs a listener of its "
+                "own, which advertises localhost in KAFKA_ADVERTISED_LISTENERS")
+          : msg("the name broker does not exist outside. In KAFKA_ADVERTISED_LISTENERS, let the "
+                "second listener advertise the host localhost"));
 }
 
 Finding second_listener_exists(const Model& model) {
