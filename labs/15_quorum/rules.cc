@@ -78,6 +78,8 @@ Finding hold_against(const Model& model, const Prediction& prediction) {
                       : msg("in answers.txt, write yes or no after {}=", prediction.name)},
         true);
   } else if (answer != prediction.truth) {
+    // The correction takes the place of the facts, so that four of them fit a terminal.
+    finding.saw = {};
     finding.advice = prediction.correction;
   }
   finding.question = prediction.name;
@@ -152,8 +154,8 @@ Finding deciding_stops(const Model& model) {
       model,
       {"topics_created_without_quorum", "no", without_quorum,
        msg("Frame {}: two controllers were dead, and the topic was not created", without_quorum),
-       msg("no topic can be created without a majority. A topic is a record in the metadata log, "
-           "and exists once a majority of the controllers has that record")});
+       msg("no topic can be created without a majority, which must store each change of the "
+           "metadata log")});
 }
 
 Finding isolated_leader_is_powerless(const Model& model) {
@@ -191,7 +193,7 @@ constexpr Rule lab_rules[] = {
     {"15.3", msgid("the runbook also reports without a majority, and after it"),
      msgid("the runbook did not report the outage, or its end"),
      msgid("Without a majority, the broker has no controller to which it could forward a\n"
-           "request. It keeps trying, so the client gets no response. A runbook is needed\n"
+           "request. So the request fails, or gets no response at all. A runbook is needed\n"
            "most at that moment: it must limit each wait, and report that nobody leads."),
      outage_is_reported, true},
     {"15.4", msgid("answers.txt predicts whether producing goes on, right or wrong"),

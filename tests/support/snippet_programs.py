@@ -220,7 +220,7 @@ GO_PACKAGES = [
         "strings",
         "time",
     ),
-    *(f"github.com/twmb/franz-go/pkg/{name}" for name in ("kerr", "kgo", "kmsg", "sasl/scram")),
+    *(f"github.com/twmb/franz-go/pkg/{name}" for name in ("kgo", "kmsg", "sasl/scram")),
 ]
 GO_PARAMETERS = {
     "01": "names []string, request *kmsg.CreateTopicsRequest",
