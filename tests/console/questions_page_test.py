@@ -164,20 +164,31 @@ def test_a_grade_that_waits_shows_its_checks_and_the_likely_cause(course, page):
     expect(verdict).to_contain_text("Likely cause: <b>shop</b> started at the end")
 
 
-@pytest.mark.serial  # the run must not be INCONCLUSIVE
-def test_a_wrong_prediction_opens_its_question(course, page):
-    folder, reference = begin(course, page, "15"), ROOT / "labs/15_quorum/author/reference_python"
-    for name in ("main.py", "run"):
-        (folder / name).write_text((reference / name).read_text())
+def grade_runbook(course, page, answer):
+    """Grades the reference of lab 15, with that answer about the isolated leader."""
+    folder, reference = begin(course, page, "15", "sh"), ROOT / "labs/15_quorum/author/reference_tools"
+    (folder / "run").write_text((reference / "run").read_text())
     answers = (folder / "answers.txt").read_text()
-    for line in (reference / "answers.txt").read_text().replace("decides=no", 'decides="yes"').split():
+    for line in (reference / "answers.txt").read_text().replace("decides=no", f"decides={answer}").split():
         answers = answers.replace(f"{line.split('=')[0]}=\n", f"{line}\n")
     (folder / "answers.txt").write_text(answers)
-    button(page, "Grade").click()
-    question = page.get_by_role("group").filter(has_text="This answer was wrong")
-    expect(question).to_be_in_viewport(timeout=180_000)
-    expect(question.get_by_role("radio", name="Yes")).to_be_checked()
+    page.reload()
+    button(page, "Grade").first.click()
+
+
+@pytest.mark.long
+@pytest.mark.serial  # the run must not be INCONCLUSIVE
+def test_an_unreadable_prediction_opens_its_question(course, page):
+    grade_runbook(course, page, "maybe")
+    expect(page.get_by_role("group").filter(has_text="This answer was wrong")).to_be_in_viewport(timeout=180_000)
     expect(region(page, "Verdict")).to_contain_text("program works")
+
+
+@pytest.mark.serial  # the run must not be INCONCLUSIVE
+def test_a_wrong_prediction_is_explained_and_fails_no_lab(course, page):
+    grade_runbook(course, page, '"yes"')
+    expect(region(page, "Done")).to_contain_text("You have passed lab 15", timeout=180_000)
+    expect(region(page, "Done").locator(".correction")).to_contain_text(["an isolated leader decides nothing"])
     picture(page, "wrong-prediction")
 
 

@@ -1,11 +1,14 @@
 """The picture of the quorum, with chosen answers and with a stored run. quorum_experiment_test.py has real nodes."""
 
+import tarfile
+
 import pytest
 from cluster_answers import cluster, node
 from playwright.sync_api import expect
 from real_console import RealConsole
 
-from support import stored_runs
+from support.folders import ROOT
+from support.grading import kraftlab
 
 NOW_US = 1_790_000_000_000_000
 
@@ -109,7 +112,11 @@ def test_without_a_recording_the_leader_describes_the_logs(console):
 def test_a_run_of_an_earlier_release_says_what_it_lacks(tmp_path, new_page):
     page = new_page()
     with RealConsole(tmp_path) as console:
-        stored_runs.restore(console.folder, "15", "step_3")
+        run = "15-20261226-164845-249993"
+        (tmp_path / "runs" / run).mkdir(parents=True)
+        with tarfile.open(ROOT / "tests/released/fa9b8ab/files.tar.xz") as archive:
+            (tmp_path / "runs" / run / "evidence").write_bytes(archive.extractfile(f"state/runs/{run}/evidence").read())
+        (tmp_path / "runs" / run / "verdict.json").write_text(kraftlab(tmp_path, "replay", run, "--json").stdout)
         page.goto(f"{console.address}/run/latest")
         quorum = page.get_by_role("region", name="Quorum")
         expect(quorum).to_contain_text("The recording does not have the roles, votes and logs of this moment.")

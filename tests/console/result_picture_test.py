@@ -126,7 +126,7 @@ def test_missing_records_are_shown_beside_their_input(course, page):
         ("06", "step_1", ".of-segments svg", "segment 0"),
         ("10", "step_2", ".subject", "takes 5200 ms"),
         ("14", "step_1", ".log-row", "clicks"),
-        ("15", "step_3", ".log-row", "healthy leader="),
+        ("15", "step_4", ".log-row", "healthy leader="),
         ("25", "step_3", ".of-replicas", "stopped"),
     ],
 )
