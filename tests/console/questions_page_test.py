@@ -106,8 +106,8 @@ def test_the_picture_comes_with_the_result_and_makes_room_for_typing(course, pag
 
     assert page.locator(".under-editor").bounding_box()["height"] > 320
     page.locator(".CodeMirror").click()
-    page.keyboard.type("#")
-    expect(page.get_by_text("Not saved")).to_be_visible()
+    with page.expect_response(lambda response: response.request.method == "POST"):
+        page.keyboard.type("#")
     assert page.locator(".code-area").bounding_box()["height"] > 350
 
 
@@ -250,8 +250,8 @@ def test_the_code_has_most_of_the_height_and_the_dividers_move(course, page):
     page.get_by_role("button", name="Show hint").click()
     expect(page.locator(".hint")).to_be_visible()
     page.locator(".CodeMirror").click()
-    page.keyboard.type(" ")
-    button(page, "Save").click()
+    with page.expect_response(lambda response: response.request.method == "POST"):
+        page.keyboard.type(" ")
     expect(page.get_by_text("Saved", exact=True)).to_be_visible()
     assert page.locator(".code-area").bounding_box()["height"] > 390
     heights = page.locator(".CodeMirror-line").evaluate_all("(all) => all.map((line) => line.offsetHeight)")

@@ -112,7 +112,7 @@ function finishedView(place, lab, step) {
     h(
       'div',
       { key: 'body', class: 'finished-body' },
-      proved && h('p', null, proved),
+      proved && h('p', { class: 'proved' }, proved),
       findings.map(correctionOf).map((/** @type {string=} */ text) => text && h('p', { class: 'correction' }, text)),
       questionsOf(place, lab, step),
     ),

@@ -240,7 +240,7 @@ export default class DrillPlace {
       return [this.onwardButton(name), toList, this.button(t('End the drill'), 'end')];
     }
     const isHarmed = verdict === 'harmed';
-    const look = nextLook(status, this.services);
+    const look = this.state.canAct && nextLook(status, this.services);
     const askForReview = () => {
       this.hasAskedForReview = true;
       this.state.refresh.now();
