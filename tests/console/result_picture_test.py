@@ -29,7 +29,7 @@ def page(new_page):
 
 
 def begin(course, page, lab):
-    course.order("start", lab, **{"in": "python"})
+    course.order("start", lab, **{"in": "sh" if lab == "25" else "python"})
     page.goto(f"{course.address}/lab/{lab}?token={course.token}")
 
 

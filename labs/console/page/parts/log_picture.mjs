@@ -39,6 +39,7 @@ const links_max = 100;
 const groups_max = 3;
 const label_width = 112;
 const fold_width = 64;
+const quoted_share = 0.8; // A cell that the text quotes may be this much narrower, so that all of them fit.
 
 /** @type {(cell: Cell) => string} */
 const keyOf = (cell) => (cell.marker ? '' : textOf(cell.key));
@@ -94,7 +95,8 @@ function columnsOf(partition, width, cellWidth) {
   );
   const wanted = [...new Set(near.flat())].filter((at) => at in all);
   /** @type {(column: Column) => number} */
-  const widthOf = (column) => (isCell(column) ? cellWidth : Math.sign(column.folded) * fold_width);
+  const widthOf = (column) =>
+    isCell(column) ? cellWidth * (column.isQuoted ? quoted_share : 1) : Math.sign(column.folded) * fold_width;
   for (let count = Math.min(room, wanted.length); ; --count) {
     const chosen = wanted.slice(0, count).sort((a, b) => a - b);
     const columns = withFolds(
