@@ -101,52 +101,68 @@ Message advice_after_abort() {
       "the program");
 }
 
-// Returns the first output that the sender of `last` wrote after it had ended that transaction, or
-// null. A correct worker would have begun with the value of `last` again.
-const Record* output_after_abort(const Model& model, const Record& last) {
-  const auto follows = [&](const Fact& one, Frame frame) {
-    return one.incarnation == last.incarnation && one.frame > frame;
-  };
-  const auto end = std::ranges::find_if(model.requests, [&](const Fact& request) {
-    const auto api = model.exchanges.at(request.frame - 1).header.api_key;
-    return follows(request, last.frame) && static_cast<kafka::ApiKey>(api) == kafka::ApiKey::EndTxn;
+// Returns the frame with which the sender of `request` next ended a transaction or started a
+// producer, or UINT64_MAX.
+uint64_t end_of_attempt(const Model& model, const Fact& request) {
+  const auto end = std::ranges::find_if(model.requests, [&](const Fact& one) {
+    const auto api = static_cast<kafka::ApiKey>(model.exchanges.at(one.frame - 1).header.api_key);
+    return one.incarnation == request.incarnation && one.frame > request.frame &&
+           (api == kafka::ApiKey::EndTxn || api == kafka::ApiKey::InitProducerId);
   });
-  if (end == model.requests.end()) {
-    return nullptr;
+  return end != model.requests.end() ? end->frame.number : UINT64_MAX;
+}
+
+// Returns the first request of each attempt that the input's last worker made at it. A client may
+// send the output or the offset first, and omit the other after an error.
+std::vector<Fact> attempts_at(const Model& model, const Stage& stage, const std::string& output) {
+  std::vector<Fact> requests;
+  for (const Record& record : model.sent(stage.sink)) {
+    if (record.value == output) {
+      requests.push_back(record);
+    }
   }
-  const auto next = std::ranges::find_if(model.records, [&](const Record& record) {
-    return record.topic == last.topic && follows(record, end->frame);
-  });
-  return next != model.records.end() ? &*next : nullptr;
+  for (const Record& input : model.log(stage.source)) {
+    if (output != fmt::format("{}: {}", stage.worker, input.value.value_or(""))) {
+      continue;
+    }
+    for (const Commit& commit : model.commits_for(stage.source)) {
+      if (commit.offset == input.offset + 1) {
+        requests.push_back(commit);
+      }
+    }
+  }
+  std::ranges::sort(requests, {}, [](const Fact& request) { return request.frame.number; });
+  std::vector<Fact> attempts;
+  for (const Fact& request : requests) {
+    if (request.incarnation >= 0 && request.incarnation == requests.back().incarnation &&
+        (attempts.empty() || request.frame > end_of_attempt(model, attempts.back()))) {
+      attempts.push_back(request);
+    }
+  }
+  return attempts;
 }
 
 // Explains a missing output by a rejected transaction after which the worker went on with a later
 // input, and returns whether it did. That failure is final.
 bool diagnose_skip(const Model& model, const Stage& stage, const std::string& output,
                    Finding& finding) {
-  std::vector<Record> attempts = model.sent(stage.sink);
-  // The client itself repeats a request that got any other error.
-  std::erase_if(attempts, [&](const Record& one) {
-    return one.value != output || one.fate == Fate::Duplicate ||
-           (one.fate == Fate::NotStored && !one.is_rejected);
+  const std::vector<Fact> attempts = attempts_at(model, stage, output);
+  if (attempts.empty()) {
+    return false;
+  }
+  const int worker = attempts.back().incarnation;
+  const uint64_t end = end_of_attempt(model, attempts.back());
+  const auto next = std::ranges::find_if(model.records, [&](const Record& record) {
+    return record.topic == stage.sink && record.incarnation == worker && record.frame > end;
   });
-  if (attempts.empty() || attempts.back().incarnation < 0) {
+  const auto rejected = std::ranges::find_if(model.requests, [&](const Fact& request) {
+    return request.is_rejected && request.incarnation == worker &&
+           request.frame >= attempts.front().frame && request.frame <= end;
+  });
+  if (next == model.records.end() || rejected == model.requests.end()) {
     return false;
   }
-  const Record& last = attempts.back();
-  const Record* next = output_after_abort(model, last);
-  const auto is_its_rejection = [&](const Fact& request) {
-    return request.is_rejected && request.incarnation == last.incarnation &&
-           request.frame >= attempts.front().frame && request.frame < next->frame;
-  };
-  if (next == nullptr || next->value == output) {
-    return false;
-  }
-  const auto rejected = std::ranges::find_if(model.requests, is_its_rejection);
-  if (rejected == model.requests.end()) {
-    return false;
-  }
-  const auto count = std::ranges::count(attempts, last.incarnation, &Record::incarnation);
+  const size_t count = attempts.size();
   finding.headline = count > 1 ? msg("the worker repeated a transaction, and then skipped its input")
                                : msg("the worker skipped the input of a rejected transaction");
   finding.saw = msg("frame {} goes on with {}, although no transaction has committed {}",
