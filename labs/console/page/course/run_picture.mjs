@@ -30,6 +30,7 @@ import { h, measured, sizeOf } from '../view.mjs';
  */
 
 const rows_max = 16;
+const narrow_width = 450; // A narrower picture has narrower cells, so that it still shows several.
 const empty_topics_max = 2; // More topics without records are only listed.
 
 /** @type {(run: any) => boolean} */
@@ -212,7 +213,7 @@ const logsView = ({ rows, graders, hasMarkers, others, empty }) => [
     logPicture(
       { name: t('the run'), topic_id: '', partitions: rows, groups: [] },
       {
-        cellWidth: 108,
+        cellWidth: sizeOf('state').width < narrow_width ? 76 : 108,
         rowsMax: rows_max,
         foldsRecords: !hasMarkers,
         label: (at) => rows[at].label,
@@ -255,6 +256,13 @@ function planOf(run, finding, cursor) {
     parts: partsOf(run, beat.settled, subject, topics, isFocused),
     logs: drawnRows(run, beat.settled, subject, topics, isFocused),
   };
+}
+
+// Whether the picture of this finding leaves out one of these names that is a topic of the run.
+/** @type {(run: any, finding: Finding | undefined, names: string[]) => boolean} */
+export function omitsTopic(run, finding, names) {
+  const topics = topicsOf(run, finding, subjectOf(run, finding));
+  return topics.length > 0 && names.some((name) => hasTopics(run.last, name) && !topics.includes(name));
 }
 
 /**
