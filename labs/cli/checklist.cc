@@ -103,9 +103,12 @@ Result<> add_questions(const Places& places, const LabFiles& lab, const Progress
 
 bool Checklist::awaits_look(int step) const {
   return step == done && done < std::ssize(steps) &&
-         std::ranges::any_of(questions, [&](const AskedQuestion& question) {
-           return question.step == step && question.kind == QuestionKind::Look && !question.chosen;
-         });
+         std::ranges::any_of(
+             questions,
+             [&](const AskedQuestion& question) {
+               return question.step == step && question.kind == QuestionKind::Look &&
+                      !question.chosen;
+             });
 }
 
 Checklist checklist_of(const Places& places, const LabFiles& lab) {

@@ -102,8 +102,8 @@ void print_checklist_with_legend(const Places& places, const LabFiles& lab, cons
     return list.is_done(question.step) && !question.chosen;
   });
   if (list.awaits_look(list.done)) {
-    const Message invitation =
-        msg("To finish step {}, answer its question about your run: ./lab quiz {}", list.done, lab.id);
+    const Message invitation = msg(
+        "To finish step {}, answer its question about your run: ./lab quiz {}", list.done, lab.id);
     fmt::print("{}\n", styled("1", folded(words(invitation), columns_of_output(), 0)));
   } else if (open != list.questions.end()) {
     fmt::print("{}\n",

@@ -19,7 +19,7 @@ id = "empty"
 step = 1
 kind = "look"
 text = "How many records does cities have?"
-choices = [{ text = "Twelve", why = "Those are in more-cities." }, { text = "None", why = "None came.", correct = true }]
+choices = [{ text = "Twelve", why = "They are elsewhere." }, { text = "None", why = "None came.", correct = true }]
 """
 CURSOR_IS_IN_VIEW = """() => {
   const editor = document.querySelector('.CodeMirror');
@@ -101,7 +101,7 @@ def test_a_step_with_a_look_is_done_when_its_question_is_answered(tmp_path, page
             expect(page.locator(f"{BLUE_BUTTON}, .step-row .done, .failed")).to_have_count(0)
         page.reload()
         button(step, ".*Twelve").click()
-        expect(region(page, "Done")).to_contain_text(re.compile("Step 1 is done.*Those are in more-cities"))
+        expect(region(page, "Done")).to_contain_text(re.compile("Step 1 is done.*They are elsewhere"))
         expect(page.locator(".step-row .done")).to_have_count(1)
         click_blue_button(page, "Go on to step 2")
         expect(step).to_contain_text("Write the cities")
@@ -150,7 +150,9 @@ def test_a_grade_waits_for_the_prediction_of_answers_txt_which_is_asked_in_russi
     expect(page.locator(BLUE_BUTTON)).to_have_text(["Сделать прогноз"])
 
 
-@pytest.mark.parametrize("lab, width, height", [("01", 800, 700), pytest.param("04", 1280, 800, marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "lab, width, height", [("01", 800, 700), pytest.param("04", 1280, 800, marks=pytest.mark.long)]
+)
 def test_the_typed_line_and_the_next_todo_stay_in_view(course, new_page, lab, width, height):
     page = new_page(locale="ru-RU", viewport={"width": width, "height": height})
     [folder] = ROOT.glob(f"labs/{lab}_*")

@@ -51,7 +51,9 @@ def test_a_missing_flush_is_found_without_the_log_of_librdkafka(language, name, 
     program.write_text(program.read_text().replace(old, new).replace("// TODO: client.Produce", "client.Produce"))
     if language == "java":  # the client's thread would go on sending while the rest of the program runs
         program.write_text(program.read_text().replace("  readPayments();", "  Runtime.getRuntime().halt(0);"))
-    assert re.match(rf'the write at <.*"orders".*> only puts .* Call {re.escape(flush)}', advice_for(SECOND, program, tmp_path))
+    assert re.match(
+        rf'the write at <.*"orders".*> only puts .* Call {re.escape(flush)}', advice_for(SECOND, program, tmp_path)
+    )
 
 
 def test_an_empty_list_is_not_blamed_on_produce_or_flush(tmp_path):

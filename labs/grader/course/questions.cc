@@ -190,12 +190,9 @@ std::string stored_form_of(const LabQuestion& question) {
                        {"why", choice.why},
                        {"correct", choice.is_correct}});
   }
-  return nlohmann::ordered_json{{"id", question.id},
-                                {"step", question.step},
-                                {"kind", name(question.kind)},
-                                {"text", question.text},
-                                {"rows", question.rows},
-                                {"choices", choices}}
+  return nlohmann::ordered_json{{"id", question.id},           {"step", question.step},
+                                {"kind", name(question.kind)}, {"text", question.text},
+                                {"rows", question.rows},       {"choices", choices}}
       .dump();
 }
 

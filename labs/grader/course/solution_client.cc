@@ -72,8 +72,7 @@ std::string place_of_call(const std::string& file, std::string_view code, std::s
 // Returns whether anything waits for the broker between this line and the end of its function.
 bool is_followed_by_wait(std::string_view from_line) {
   static const RE2 end_of_function(R"(\n(\}|def |async def |class |func ))");
-  static const RE2 wait(
-      R"((?i)flush\(|ProduceSync|\.get\([^"']|\.join\(\)|producer\w*\.close\()");
+  static const RE2 wait(R"((?i)flush\(|ProduceSync|\.get\([^"']|\.join\(\)|producer\w*\.close\()");
   re2::StringPiece end;
   const re2::StringPiece rest(from_line.data(), from_line.size());
   const bool has_end = end_of_function.Match(rest, 0, rest.size(), RE2::UNANCHORED, &end, 1);

@@ -32,7 +32,8 @@ function entriesIn(lines) {
 const fileOf = (editor) => editor?.workspace.files.find(({ name }) => name === answers_file);
 
 /** @type {(editor: import('./editor.mjs').Editor | null) => boolean} */
-export const lacksAnswer = (editor) => entriesIn(fileOf(editor)?.text.split('\n') ?? []).some(({ value }) => !value.trim());
+export const lacksAnswer = (editor) =>
+  entriesIn(fileOf(editor)?.text.split('\n') ?? []).some(({ value }) => !value.trim());
 
 /**
  * @param {import('./editor.mjs').Editor} editor

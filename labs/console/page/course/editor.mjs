@@ -118,7 +118,11 @@ export class Editor {
   fileMenu(file) {
     /** @type {(words: string, action: 'rename' | 'remove') => unknown} */
     const item = (words, action) =>
-      h('button', { popovertarget: 'file-menu', popovertargetaction: 'hide', onclick: () => this[action](file) }, words);
+      h(
+        'button',
+        { popovertarget: 'file-menu', popovertargetaction: 'hide', onclick: () => this[action](file) },
+        words,
+      );
     const label = t('Rename or delete the file');
     return menu(
       'file-menu',
@@ -217,7 +221,11 @@ export class Editor {
       ),
       note,
       this.unlisted &&
-        h('p', { class: 'note', role: 'status' }, t('{} is in your folder, but this editor does not show such files.', this.unlisted)),
+        h(
+          'p',
+          { class: 'note', role: 'status' },
+          t('{} is in your folder, but this editor does not show such files.', this.unlisted),
+        ),
       file?.theirs && this.conflict(file),
       file &&
         (file.stored.why_not

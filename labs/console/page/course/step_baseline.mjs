@@ -46,7 +46,9 @@ export class StepBaseline {
     const step = lab.checklist[lab.next_graded_step - 1];
     if (!versions || attempt !== attemptOf(lab) || !step?.needs_edit || step.state !== 'todo') return false;
     return files.every((file) =>
-      ofRun ? ofRun[file.name] === versions[file.name] : !isUnsaved(file) && file.stored.version === versions[file.name],
+      ofRun
+        ? ofRun[file.name] === versions[file.name]
+        : !isUnsaved(file) && file.stored.version === versions[file.name],
     );
   }
 }

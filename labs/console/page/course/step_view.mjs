@@ -30,7 +30,8 @@ export function stepRow(place, lab) {
     const step = at + 1;
     const isAhead = cursor.awaitsLook(lab) && step >= cursor.current(lab);
     const state = isAhead && openQuestion(lab, step, 'look') ? 'todo' : entry.state;
-    const isAsking = entry.state === 'done' && lab.questions.some((asked) => asked.step === step && asked.chosen === null);
+    const isAsking =
+      entry.state === 'done' && lab.questions.some((asked) => asked.step === step && asked.chosen === null);
     const name = [
       t('Step {}', step),
       titleOf(place, lab, step),
@@ -176,7 +177,8 @@ function workView(place, lab, step) {
   const checks = checksOf(place, lab, step);
   const stage = place.stages[step];
   const questions = [form, questionsOf(place, lab, step, Boolean(form) && lacksAnswer(place.editor))];
-  const isPredicting = step > done && (form || lab.questions.some((asked) => asked.step === step && asked.kind === 'predict'));
+  const isPredicting =
+    step > done && (form || lab.questions.some((asked) => asked.step === step && asked.kind === 'predict'));
   const action = place.firstAction(lab);
   return [
     lab.checklist[step - 1].state === 'broken' && h('p', { class: 'bad' }, `✕ ${t('Step {} no longer works', step)}`),
@@ -208,7 +210,9 @@ function workView(place, lab, step) {
           { key: 'back', class: 'ways' },
           h('button', { class: 'plain', onclick: () => place.show() }, t('Back to step {}', current)),
         )
-      : !action && step < Math.min(graded, steps.length) && h('p', { key: 'on', class: 'ways' }, goOn(place, lab, step + 1)),
+      : !action &&
+        step < Math.min(graded, steps.length) &&
+        h('p', { key: 'on', class: 'ways' }, goOn(place, lab, step + 1)),
   ];
 }
 

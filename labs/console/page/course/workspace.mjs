@@ -24,7 +24,9 @@ const parting_bytes_max = 60_000;
 
 // Saves the latest changes when the page is closed. The browser warns if one may not be saved.
 addEventListener('beforeunload', (event) => {
-  const changes = [...workspaces.values()].flatMap((workspace) => workspace.unsaved.map((file) => ({ workspace, file })));
+  const changes = [...workspaces.values()].flatMap((workspace) =>
+    workspace.unsaved.map((file) => ({ workspace, file })),
+  );
   const bytes = new Blob([JSON.stringify(changes.map(({ file }) => file.text))]).size;
   const isBlocked = changes.some(({ workspace, file }) => workspace.isSaving || workspace.hasFailed || file.theirs);
   if (isBlocked || bytes > parting_bytes_max) event.preventDefault();
@@ -129,7 +131,10 @@ export class Workspace {
   /** @param {WorkFile} file */
   async remove(file) {
     if (!(await this.save())) return;
-    await send('DELETE', `${this.address}?${new URLSearchParams({ name: file.name, version: file.stored.version ?? '' })}`);
+    await send(
+      'DELETE',
+      `${this.address}?${new URLSearchParams({ name: file.name, version: file.stored.version ?? '' })}`,
+    );
     await this.reopen('');
   }
 

@@ -248,7 +248,9 @@ export default class DrillPlace {
     return [
       isHarmed && this.button(t('Start the drill again'), 'start', { look: 'plain strong', body: { again: true } }),
       look,
-      this.button(check ? t('Check again') : t('Check'), 'check', { look: isHarmed || look ? 'plain' : 'plain strong' }),
+      this.button(check ? t('Check again') : t('Check'), 'check', {
+        look: isHarmed || look ? 'plain' : 'plain strong',
+      }),
       hints.length < total && this.button(t('Show hint {} of {}', hints.length + 1, total), 'hint'),
       isHarmed &&
         !this.review &&

@@ -173,8 +173,10 @@ export default class LabPlace extends CoursePlace {
   /** @param {Lab} lab */
   advisedLine(lab) {
     const player = this.result.playerOf(lab, this.own);
-    if (!player || lab.step_runs[player.run.verdict?.run] || player.run.verdict?.run === lab.lesson_run) return undefined;
-    const { advice = '' } = player.run.findings?.find((/** @type {{ rule: string }} */ { rule }) => rule === player.rule) ?? {};
+    if (!player || lab.step_runs[player.run.verdict?.run] || player.run.verdict?.run === lab.lesson_run)
+      return undefined;
+    const { advice = '' } =
+      player.run.findings?.find((/** @type {{ rule: string }} */ { rule }) => rule === player.rule) ?? {};
     const [, file, line] = [...advice.matchAll(/([\w./-]+):(\d+)/g)].at(-1) ?? [];
     return file ? { file, line: Number(line) } : undefined;
   }
