@@ -1,5 +1,6 @@
 #include "broker/client/connection.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -10,9 +11,11 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cerrno>
 #include <cstring>
 #include <memory>
+#include <thread>
 #include <utility>
 
 #include "broker/client/common/console.h"
@@ -32,6 +35,37 @@ void set_socket_option(int fd, int level, int option, int value) {
   }
 }
 
+// The result of getaddrinfo(). The other members may be read once `is_done` is true.
+struct NameLookup {
+  void run(const HostPort& address, int family, int flags) {
+    const addrinfo hints{.ai_flags = flags, .ai_family = family, .ai_socktype = SOCK_STREAM};
+    addrinfo* found = nullptr;
+    error =
+        ::getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &found);
+    targets.reset(found);
+  }
+
+  int error = 0;
+  std::unique_ptr<addrinfo, void (*)(addrinfo*)> targets{nullptr, ::freeaddrinfo};
+  std::atomic<bool> is_done = false;
+};
+
+// Looks a name up on a thread of its own, because getaddrinfo() cannot be interrupted, and a dead
+// container's name can take ten seconds to fail. Returns a descriptor that becomes ready when the
+// lookup is done, or -1.
+int start_name_lookup(std::shared_ptr<NameLookup> lookup, HostPort address, int family) {
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
+    return -1;
+  }
+  std::thread([lookup = std::move(lookup), address = std::move(address), family, end = ends[1]] {
+    lookup->run(address, family, 0);
+    lookup->is_done = true;
+    ::close(end);
+  }).detach();
+  return ends[0];
+}
+
 }  // namespace
 
 Result<ClientConnection> ClientConnection::open(const HostPort& address,
@@ -39,19 +73,27 @@ Result<ClientConnection> ClientConnection::open(const HostPort& address,
                                                 int cancel_descriptor, KeepWaiting keep_waiting) {
   ClientConnection connection(address, cancel_descriptor);
   connection.keep_waiting_ = std::move(keep_waiting);
-  addrinfo hints{};
-  hints.ai_family = config.address_family;
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* list = nullptr;
-  const int failed =
-      ::getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &list);
-  if (failed != 0) {
+  const auto unresolved = [&](const char* reason) {
     return connection.broken(
-        fmt::format("the name \"{}\" does not resolve: {}", address.host, ::gai_strerror(failed)));
+        fmt::format("the name \"{}\" does not resolve: {}", address.host, reason));
+  };
+  const auto lookup = std::make_shared<NameLookup>();
+  lookup->run(address, config.address_family, AI_NUMERICHOST);
+  if (lookup->error != 0) {
+    connection.fd_ = start_name_lookup(lookup, address, config.address_family);
+    if (connection.fd_ < 0) {
+      return connection.broken(std::strerror(errno));
+    }
+    if (!connection.wait_for(POLLIN, deadline_ms) || !lookup->is_done) {
+      return unresolved("the name server has not responded");
+    }
   }
-  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(list, ::freeaddrinfo);
+  if (lookup->error != 0) {
+    return unresolved(::gai_strerror(lookup->error));
+  }
   int error = ETIMEDOUT;
-  for (const addrinfo* target = list; target != nullptr && error != 0; target = target->ai_next) {
+  for (const addrinfo* target = lookup->targets.get(); target != nullptr && error != 0;
+       target = target->ai_next) {
     error = connection.connect(*target, config, deadline_ms);
   }
   if (error != 0) {

@@ -82,7 +82,7 @@ def test_the_rounds_and_the_task_finish_with_the_slow_failover(containers, page,
     first, *others = take_rounds(page, containers)
     assert "another course" not in first or "That was luck" in first, first
     assert len(others) == 4 and all("lost 0 acknowledged" in one and "another course" not in one for one in others)
-    assert "gave up" not in first + others[0] + others[1]
+    assert [one for one in (first, *others[:2]) if "gave up" in one] == []
 
     page.get_by_role("combobox", name="acks").select_option("all")
     page.get_by_label("idempotent").check()
