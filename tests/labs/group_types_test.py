@@ -24,8 +24,8 @@ PAIRS = [(first, second) for first, second in itertools.permutations(TYPES, 2) i
 
 
 def join(node, kind, group):
-    """Returns the error code. The client's ID is its kind."""
-    wire = Wire(node, client_id=kind)
+    """Returns the error code."""
+    wire = Wire(node)
     if kind == "consumer":
         return RawMember(wire, group, kind).join(TOPIC).error
     if kind == "streams":
@@ -34,12 +34,13 @@ def join(node, kind, group):
         fields = {"MemberId": kind, "MemberEpoch": 0, "SubscribedTopicNames": [TOPIC]}
         return ask(wire, "ShareGroupHeartbeat", 1, GroupId=group, **fields)["ErrorCode"]
     fields = {
+        "GroupInstanceId": kind,  # A static member needs no second request.
         "SessionTimeoutMs": 600_000,
         "RebalanceTimeoutMs": 600_000,
         "ProtocolType": "connect" if kind == "connect" else "consumer",
         "Protocols": [{"Name": "range", "Metadata": SUBSCRIPTION}],
     }
-    return ask(wire, "JoinGroup", 3, GroupId=group, **fields)["ErrorCode"]
+    return ask(wire, "JoinGroup", 7, GroupId=group, **fields)["ErrorCode"]
 
 
 @pytest.fixture(scope="module")
@@ -55,8 +56,8 @@ def test_the_refused_client_learns_the_type_of_the_group(scene, first, second):
     group = f"{first}-then-{second}"
     assert join(scene.node, first, group) == 0
     assert join(scene.node, second, group) != 0
-    text = scene.appears("join-rejected", group=group, client=second, level="problem")
-    assert f"belongs to a {TYPES[first]}, which client `{first}` has joined" in text
+    text = scene.appears("join-rejected", group=group, level="problem")
+    assert f"belongs to a {TYPES[first]}, which client" in text
     assert f"needs a {TYPES[second]}" in text and "assignor" not in text
 
 

@@ -21,6 +21,7 @@ void remove_symptoms(Diagnoses& found) {
         "commit-off-by-one", "redelivered"}},
       {"persistent-error", {"closed-without-fetch"}},
       {"slow-rebalance", {"closed-without-fetch"}},
+      {"not-fetching", {"closed-without-fetch"}},
       {"commit-ahead", {"offset-out-of-range"}},
       {"commit-off-by-one", {"stuck-consumer", "redelivered"}},
       {"no-commits", {"stuck-consumer", "redelivered", "frequent-rebalances"}},

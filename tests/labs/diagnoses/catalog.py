@@ -1,5 +1,6 @@
 """All scenarios."""
 
-from labs.diagnoses import connections, consumers, failovers, groups, healthy, producers
+from labs.diagnoses import connections, consumers, failovers, groups, healthy, producers, share_groups, stopped_groups
 
-SCENARIOS = [one for part in (connections, consumers, failovers, groups, healthy, producers) for one in part.scenarios]
+PARTS = (connections, consumers, failovers, groups, healthy, producers, share_groups, stopped_groups)
+SCENARIOS = [one for part in PARTS for one in part.scenarios]
