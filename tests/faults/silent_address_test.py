@@ -42,7 +42,9 @@ def is_waiting_for(process, port):
         with contextlib.suppress(FileNotFoundError):  # The process has closed it meanwhile.
             own.add(str(descriptor.readlink()))
     rows = [line.split() for line in Path("/proc/net/tcp").read_text().splitlines()[1:]]
-    return any(row[2].endswith(f":{port:04X}") and row[3] in ("01", "02") and f"socket:[{row[9]}]" in own for row in rows)
+    return any(
+        row[2].endswith(f":{port:04X}") and row[3] in ("01", "02") and f"socket:[{row[9]}]" in own for row in rows
+    )
 
 
 def committed(bootstrap, group):

@@ -15,7 +15,8 @@ from support.folders import ROOT
 
 CONSOLE = ROOT / "labs/console"
 ABOUT_THE_CONSOLE = re.compile(
-    r"(?i)\b(console(?![ -](producer|consumer))|click|button|browser|page\b(?! cache)|консол|кноп|нажм|страниц[аеуы]|কনসোল)"
+    r"(?i)\b(console(?![ -](producer|consumer))|click|button|browser|page\b(?! cache)"
+    r"|консол|кноп|нажм|страниц[аеуы]|কনসোল)"
 )
 QUOTATION = re.compile(r'(?<![\w*])(\*\*|\*|"|«)([^*"«»\n]{2,60}?)(?:\1|»)(?![\w*])')
 # In these documents and the exercises of compose/, a lowercase quotation is also a label, or one of TERMS.

@@ -142,7 +142,8 @@ function withoutResponse({ cluster_id: id, quorum: ofStoppedLeader }, recorded) 
   const sentence = id
     ? t('! No leader responds through the brokers.')
     : t('? The console reaches no broker, so it cannot ask who leads the quorum.');
-  if (leader) return { sentence, next: t('By its recording, node {} leads in epoch {}.', leader.id, `${leader.epoch}`) };
+  if (leader)
+    return { sentence, next: t('By its recording, node {} leads in epoch {}.', leader.id, `${leader.epoch}`) };
   return { sentence, next: id && t('The quorum may have no leader, or the brokers may be cut off from it.') };
 }
 
