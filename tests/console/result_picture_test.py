@@ -4,7 +4,7 @@ import re
 
 import pytest
 from experiment_page import button
-from lab_page import BLUE_BUTTON, click_blue_button, region, take_to_pass
+from lab_page import BLUE_BUTTON, answer_open_questions, click_blue_button, region, take_to_pass
 from playwright.sync_api import expect
 
 from support import stored_runs
@@ -159,6 +159,7 @@ def test_an_untried_step_is_neutral_and_a_repair_leads_back_to_the_open_step(cou
     expect(region(page, "Verdict")).to_contain_text("Step 2 is about this problem")
     expect(page.get_by_role("main")).not_to_contain_text(re.compile("✕|Expected"), use_inner_text=True)
 
+    answer_open_questions(page)
     grade(3)
     expect(region(page, "Step")).to_contain_text("Step 1 no longer works")
     expect(region(page, "Verdict")).to_contain_text("num_partitions = 3")
@@ -166,15 +167,16 @@ def test_an_untried_step_is_neutral_and_a_repair_leads_back_to_the_open_step(cou
     grade(1)
     expect(region(page, "Verdict")).to_contain_text("Step 2 is about this problem")
     expect(region(page, "Step")).to_contain_text("Step 2 of 4")
-    expect(page.locator(BLUE_BUTTON)).to_have_text(["Grade"])
+    expect(page.locator(BLUE_BUTTON)).to_have_text(["Go to the editor"])
 
 
 def test_a_grade_without_a_prediction_asks_for_it(course, page):
     begin(course, page, "13")
     click_blue_button(page, "Go to step 1")
-    click_blue_button(page, "Grade")
-    expect(region(page, "Verdict")).to_contain_text("Step 1 is not done yet")
-    expect(region(page, "Step")).to_contain_text("has no answer")
+    expect(page.locator(BLUE_BUTTON)).to_have_text(["Make your prediction"])
+    button(page, "Grade").click()
+    expect(page.get_by_role("radio", name="Yes")).to_be_focused()
+    assert course.runs() == []
     button(page, "Step 2 .*").click()
     expect(region(page, "Step").get_by_role("img", name="Not reached")).to_be_visible()
 
