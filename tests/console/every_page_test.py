@@ -56,8 +56,7 @@ class Browser:
             self.page.wait_for_function(
                 "() => document.querySelector('main, .both') && !/… *$/.test(document.querySelector('.empty')?.innerText)"
             )
-            self.page.wait_for_load_state("load")
-            expect(self.page.get_by_role("alert")).to_have_count(0)
+            assert self.page.get_by_role("alert").all_inner_texts() == [], address
             too_wide += [f"{address}: {tag}" for tag in self.page.evaluate(OVERFLOW)]
         assert (too_wide, self.errors) == ([], [])
 

@@ -43,7 +43,7 @@ export class Follower {
   }
 
   // A row of requests is wanted if they are.
-  add({ entries, rows }) {
+  add({ entries, rows = [] }) {
     return this.live.add(entries.filter(this.isWanted), rows.filter((row) => row.frames || this.isWanted(row)));
   }
 }
