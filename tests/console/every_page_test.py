@@ -32,6 +32,7 @@ EXAMPLES = {
 PATHS = [route["path"] for route in json.loads((PAGE / "routes.json").read_text())]
 ADDRESSES = [address for path in PATHS for address in (EXAMPLES[path] if re.search("[*?]", path) else [path])]
 FIXED_ADDRESSES = [path.removesuffix("/?") for path in PATHS if "*" not in path]
+IS_LOADED = "() => document.querySelector('main, .both') && !/… *$/.test(document.querySelector('.empty')?.innerText)"
 # The window, and the part of it that scrolls on the pages with lists.
 OVERFLOW = """() => [...document.querySelectorAll('html, main, .long-list')]
   .filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth).map(({ tagName }) => tagName)"""
@@ -53,9 +54,7 @@ class Browser:
         too_wide = []
         for address in addresses:
             self.page.goto(address)
-            self.page.wait_for_function(
-                "() => document.querySelector('main, .both') && !/… *$/.test(document.querySelector('.empty')?.innerText)"
-            )
+            self.page.wait_for_function(IS_LOADED)
             assert self.page.get_by_role("alert").all_inner_texts() == [], address
             too_wide += [f"{address}: {tag}" for tag in self.page.evaluate(OVERFLOW)]
         assert (too_wide, self.errors) == ([], [])
@@ -91,7 +90,10 @@ def test_idle_pages(lab: Lab, console: Requests, new_page: Callable[..., Page], 
         registry.register(f"{LONG_NAME}-value", record(("id", "long")))
     (lab.state / "runs" / RUN).mkdir(parents=True)
     (lab.state / "runs" / RUN / "evidence").write_bytes(stored_runs.evidence("02", "wrong_other_topic"))
-    browser_of(console, new_page, language).visit(ADDRESSES)
+    browser = browser_of(console, new_page, language)
+    browser.visit(ADDRESSES)
+    browser.page.set_viewport_size({"width": 390, "height": 700})  # a phone
+    browser.visit([f"/t/{LONG_NAME}", f"/t/{LONG_NAME}/config"])
 
 
 @pytest.mark.long
