@@ -15,9 +15,12 @@ function filterOf(find, view) {
 }
 
 export class TopicReader {
+  scanned = 0;
+  undecoded = 0;
+
   constructor(app, place, hash) {
-    Object.assign(this, { app, place, topic: null, records: null, ranges: null, scanned: 0, undecoded: 0,
-                          unavailable: [], isSearching: false, wholes: new Map() });
+    Object.assign(this, { app, place, topic: null, records: null, ranges: null, unavailable: [],
+                          isSearching: false, wholes: new Map() });
     this.asked = decode(hash) ?? (place.chosen === undefined ? null : { to: `${place.chosen + 1}` });
     this.follows = !this.asked && !place.find;
     this.stopListening = this.follows ? this.listen() : () => {};

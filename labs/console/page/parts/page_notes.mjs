@@ -8,12 +8,11 @@ import { h } from '../view.mjs';
 
 /** @type {(place: TopicPlace) => string | undefined} */
 function whyChosenIsMissing({ partition, chosen, reader, find, isCommittedOnly }) {
+  if (partition === undefined || chosen === undefined || find) return undefined;
   const { start, end } = reader.topic.partitions[partition] ?? {};
-  if (chosen === undefined || reader.records.some((/** @type {{ offset: number }} */ { offset }) => offset === chosen)) {
-    return undefined;
-  }
+  const isShown = reader.records.some((/** @type {{ offset: number }} */ { offset }) => offset === chosen);
+  if (isShown || typeof start !== 'number' || typeof end !== 'number') return undefined;
   const missing = t('Partition {} has no message at offset {}.', partition, number(chosen));
-  if (typeof start !== 'number' || typeof end !== 'number' || find) return undefined;
   if (chosen >= end) return `${missing} ${t('Its end offset is {}.', number(end))}`;
   if (chosen < start) return `${missing} ${t('The records before offset {} were deleted.', number(start))}`;
   const gap = t('Compaction has removed that record, or the offset belongs to a transaction marker.');
@@ -49,7 +48,7 @@ export function whyEmpty(place) {
       : t('No match in the part that was searched.');
   }
   if (place.reader.unavailable.length > 0) return t('The other partitions have no messages here.');
-  return asked?.at ? t('No message is from this time or later.') : t('No messages here.');
+  return asked && 'at' in asked ? t('No message is from this time or later.') : t('No messages here.');
 }
 
 /** @type {(place: TopicPlace) => unknown} */
