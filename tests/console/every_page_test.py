@@ -106,7 +106,9 @@ def test_pages_during_a_drill(console: Requests, new_page: Callable[..., Page]) 
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize("addresses", [["/"], pytest.param(FIXED_ADDRESSES, marks=pytest.mark.long)], ids=["wire", "all"])
+@pytest.mark.parametrize(
+    "addresses", [["/"], pytest.param(FIXED_ADDRESSES, marks=pytest.mark.long)], ids=["wire", "all"]
+)
 def test_open_pages_follow_a_switch(
     lab: Lab, console: Requests, new_page: Callable[..., Page], addresses: list[str]
 ) -> None:

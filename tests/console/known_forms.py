@@ -135,7 +135,13 @@ FORMS = {
         answers=IN_A_DRILL,
     ),
     "start-lab": Form(
-        "course/panels", "/lab/02", {"[name=starter]:checked": " "}, ON_LAB_PAGE, ("Change it",), "Start the lab", "POST .*/start"
+        "course/panels",
+        "/lab/02",
+        {"[name=starter]:checked": " "},
+        ON_LAB_PAGE,
+        ("Change it",),
+        "Start the lab",
+        "POST .*/start",
     ),
     "answers": Form(
         "course/answers_form",
@@ -145,9 +151,7 @@ FORMS = {
         ("Go to step 1",),
         is_form=False,
     ),
-    "editor": Form(
-        "course/code_area", "/lab/15", {".CodeMirror textarea": "# a comment"}, ON_LAB_PAGE, is_form=False
-    ),
+    "editor": Form("course/code_area", "/lab/15", {".CodeMirror textarea": "# a comment"}, ON_LAB_PAGE, is_form=False),
 }
 
 # These controls act at once, and hold nothing that a person could lose.

@@ -49,7 +49,8 @@ std::set<Partition> partitions_in(const kafka::MetadataResponse& metadata) {
 // Throws a Refusal if a group in this state has members. Old brokers report an empty state.
 void require_inactive(const std::string& id, const std::string& state) {
   if (!state.empty() && state != "Empty" && state != "Dead") {
-    throw Refusal(409, fmt::format("group {} has active members, so its offsets cannot be reset", id),
+    throw Refusal(409,
+                  fmt::format("group {} has active members, so its offsets cannot be reset", id),
                   "stop its consumers, and wait until the group's state is Empty");
   }
 }

@@ -25,7 +25,10 @@ export function pageNotes(place) {
   return [
     whyChosenIsMissing(place),
     unavailable.length > 0 &&
-      t('The messages of these partitions are unknown, because no leader responds for them: {}.', unavailable.join(', ')),
+      t(
+        'The messages of these partitions are unknown, because no leader responds for them: {}.',
+        unavailable.join(', '),
+      ),
     undecoded > 0 &&
       plural(
         '{} message could not be decoded, so only its bytes were searched.',

@@ -12,12 +12,7 @@ const summaries = (heading, all) =>
         'div',
         { class: 'client-summary' },
         h('p', null, h('b', null, withCode(title))),
-        h(
-          'p',
-          null,
-          withCode(text),
-          heading === 'Groups' && [' ', h('a', { href: groupPath(group) }, 'Its page')],
-        ),
+        h('p', null, withCode(text), heading === 'Groups' && [' ', h('a', { href: groupPath(group) }, 'Its page')]),
       ),
     ),
   ];
