@@ -70,7 +70,7 @@ def contradictions_of_failure(finding, result):
         "no leader|Nobody leads", whole
     ):
         yield "the picture has a leader"
-    if (lag := re.search(r"lag is (\d+)", saw)) and not re.match(rf"Lag of \S+ {lag[1]} offset", first["text"]):
+    if (lag := re.search(r"lag is (\d+)", saw)) and not re.search(rf"Lag of \S+ {lag[1]} offset", first["text"]):
         yield "the picture has another lag"
 
 

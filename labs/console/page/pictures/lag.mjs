@@ -13,7 +13,7 @@ import { latest, past } from './scene.mjs';
 
 // The total width of the labels on both sides. It must match pictures.css.
 const labels_width = 190;
-const height = 38;
+const height = 28;
 
 /** @type {(time: number, scene: Scene) => number} */
 const xOf = (time, scene) => Math.round(scene.place(time) * (scene.width - labels_width));
@@ -28,22 +28,26 @@ const endOf = (point) => (point?.value ?? 0) + (point?.committed ?? 0);
 export function lag(picture, scene) {
   const whole = { ...scene, time: scene.until };
   const records = (picture.groups[0]?.partitions ?? []).reduce((sum, each) => sum + endOf(latest(each.lag, scene)), 0);
-  return [
-    picture.groups.map(({ group, partitions }) => {
-      const peak = peakOf(partitions.flatMap((each) => past(each.lag, whole)));
-      const total = partitions.reduce((sum, each) => sum + (latest(each.lag, scene)?.value ?? 0), 0);
-      return [
-        h('h2', null, group ? `Lag of ${group}` : 'Lag', h('small', null, count(total, 'offset'))),
-        partitions.map(({ partition, lag: points }) => {
-          const { value = 0, committed = null } = latest(points, scene) ?? {};
-          const words = [`lag ${number(value)}`, committed === null ? 'no commit' : `committed ${committed}`];
-          return chart(`${picture.topic}[${partition}]`, words, area(past(points, whole), peak, scene), scene);
-        }),
-      ];
-    }),
+  const lags = picture.groups.map(({ group, partitions }) => {
+    const peak = peakOf(partitions.flatMap((each) => past(each.lag, whole)));
+    const total = partitions.reduce((sum, each) => sum + (latest(each.lag, scene)?.value ?? 0), 0);
+    return [
+      h('h2', null, group ? `Lag of ${group}` : 'Lag', h('small', null, count(total, 'offset'))),
+      partitions.map(({ partition, lag: points }) => {
+        const { value = 0, committed = null } = latest(points, scene) ?? {};
+        const words = [`lag ${number(value)}`, committed === null ? 'no commit' : `committed ${committed}`];
+        return chart(`${picture.topic}[${partition}]`, words, area(past(points, whole), peak, scene), scene);
+      }),
+    ];
+  });
+  const reads = [
     h('h2', null, 'What the program has read', h('small', null, `${picture.topic} has ${count(records, 'record')}`)),
     fetchedChart(past(picture.fetched, whole), records, scene),
     throttleChart(past(picture.throttles, whole), scene),
+  ];
+  return [
+    // If the quota was ever exceeded, the reads explain the lag.
+    past(picture.throttles, whole).length > 0 ? [reads, lags] : [lags, reads],
     h(
       'div',
       { class: 'lag-chart' },
