@@ -19,9 +19,8 @@ def graded(state, lab, language, file, old, new):
 
 
 def test_records_that_are_still_queued(tmp_path):
-    lines, _ = graded(
-        tmp_path, "02", "python", "main.py", r"pass  # TODO.*", 'producer.produce("orders", line.strip())'
-    )
+    produce = 'producer.produce("orders", line.strip())'
+    lines, _ = graded(tmp_path, "02", "python", "main.py", r"pass  # TODO.*", produce)
     assert "missing in orders" in lines[0]
     assert re.match(r"error Producer terminating with \d+ messages", lines[1]), lines
 
