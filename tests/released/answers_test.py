@@ -19,7 +19,8 @@ def one_line(text):
 
 def assert_answers_survive(state, folder, answers):
     """`answers` has the text of the choice in 0.6, by question."""
-    today = tomllib.loads((ROOT / "labs" / folder / "questions.toml").read_text())["questions"]
+    files = (ROOT / "labs" / folder).glob("questions*.toml")
+    today = [one for file in files for one in tomllib.loads(file.read_text())["questions"]]
     reworded = {(one["id"], choice.get("was")): choice["text"] for one in today for choice in one["choices"]}
     quiz = json.loads(kraftlab(state, "quiz", folder[:2], "--json").stdout)
     answered = {one["id"]: one for one in quiz["questions"] if one["chosen"] is not None}
