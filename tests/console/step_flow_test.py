@@ -107,15 +107,6 @@ def test_a_step_with_a_look_is_done_when_its_question_is_answered(tmp_path, page
         expect(step).to_contain_text("Write the cities")
 
 
-def test_the_picture_beside_a_look_has_each_topic_that_the_question_names(course, page):
-    start(course, page, "07")
-    button(page, "Grade").click()
-    expect(region(page, "Look at your run")).to_contain_text(re.compile("orders.*ledger"), **GRADED)
-    shown = region(page, "Picture of the run")
-    for topic in ("orders", "ledger"):
-        expect(shown.get_by_role("group", name=topic)).to_be_in_viewport(ratio=0.9)
-
-
 def test_no_step_is_announced_beside_a_crash(course, page, tmp_path):
     """A run had ticked step 2 while step 1 was broken. The repair of step 1 crashes in step 2."""
     start(course, page, "01")

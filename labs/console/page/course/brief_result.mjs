@@ -5,7 +5,7 @@ import { h } from '../view.mjs';
 import { findingView, sawView } from './finding_view.mjs';
 import { folding } from './folding.mjs';
 import { headline, readingFor, stepAfter } from './result.mjs';
-import { omitsTopic, runPicture, showsSomething } from './run_picture.mjs';
+import { runPicture, showsSomething } from './run_picture.mjs';
 import { capitalized } from './words.mjs';
 
 /** @typedef {import('./types.mjs').Lab} Lab */
@@ -44,14 +44,10 @@ const foldedReasons = (key, summary, player, lab) =>
 /** @type {(player: any) => any} */
 const findingOf = ({ run, rule }) => run.findings.find((/** @type {{ rule: string }} */ each) => each.rule === rule);
 
-// Whether the step on the screen asks the learner about the problem that its run shows. A question
-// that names another topic is about the end of the run, whose picture has all topics.
-/** @type {(place: LabPlace, lab: Lab, player: any) => boolean} */
-function isLookedAt({ cursor }, lab, player) {
-  const asked = lab.questions.find(({ kind, step }) => kind === 'look' && step === cursor.current(lab));
-  const names = asked?.text.split('`').filter((_, index) => index % 2) ?? [];
-  return Boolean(asked) && !omitsTopic(player.run, findingOf(player), names);
-}
+// Whether the step on the screen asks the learner about the problem that its run shows.
+/** @type {(place: LabPlace, lab: Lab) => boolean} */
+const isLookedAt = ({ cursor }, lab) =>
+  lab.questions.some(({ kind, step }) => kind === 'look' && step === cursor.current(lab));
 
 // The first rule that fails belongs to a later step, so the result leads with what the current step lacks.
 /** @type {(lab: Lab, player: any) => unknown} */
@@ -77,7 +73,7 @@ function verdictView(place, lab, player) {
     );
   }
   if (kind === 'finished') {
-    return isLookedAt(place, lab, player) && finding
+    return isLookedAt(place, lab) && finding
       ? headline('', t('Your run: {}.', finding.headline), sawView(finding))
       : headline('', t('Your run'));
   }
@@ -106,7 +102,7 @@ export function briefResult(place, lab) {
   const isReplaying = hasRequests && result.replayed === id;
   const hasPicture = isReplaying || (hasRequests && kind !== 'own-error' && showsSomething(player.run));
   const hasReasons = kind === 'rule' || kind === 'next-step';
-  const isExplained = hasReasons || (kind === 'finished' && isLookedAt(place, lab, player));
+  const isExplained = hasReasons || (kind === 'finished' && isLookedAt(place, lab));
   const lacksErrorLine = !ended?.first_error.text || ended.ending === 'did-not-compile';
   const needsOutput =
     kind === 'own-error' ? lacksErrorLine && !(ended && errorLink(place, ended)) : Boolean(own?.trial);

@@ -258,13 +258,6 @@ function planOf(run, finding, cursor) {
   };
 }
 
-// Whether the picture of this finding leaves out one of these names that is a topic of the run.
-/** @type {(run: any, finding: Finding | undefined, names: string[]) => boolean} */
-export function omitsTopic(run, finding, names) {
-  const topics = topicsOf(run, finding, subjectOf(run, finding));
-  return topics.length > 0 && names.some((name) => hasTopics(run.last, name) && !topics.includes(name));
-}
-
 /**
  * Caches each run's plan, because every key press redraws the page.
  * @type {WeakMap<object, { key: string } & ReturnType<typeof planOf>>}
