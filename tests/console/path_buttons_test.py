@@ -4,7 +4,7 @@ import re
 
 import pytest
 from experiment_page import picture
-from lab_page import BLUE_BUTTON, click_blue_button
+from lab_page import click_blue_button
 from playwright.sync_api import expect
 
 from support.course_console import CourseConsole
@@ -27,7 +27,7 @@ def test_the_blue_buttons_lead_through_each_step_to_the_last_page(path, tmp_path
             position = page.get_by_role("banner").get_by_role("link", name=f"{at} of {len(steps)}")
             expect(position).to_be_visible()
             if step in CHOSEN_DRILLS:
-                page.locator(BLUE_BUTTON).click()
+                click_blue_button(page, re.compile("^Take the drill "))
                 expect(page).to_have_url(f"{course.address}/{CHOSEN_DRILLS[step].replace('-', '/')}")
                 expect(page.get_by_role("main")).to_contain_text("You are on call")
             elif step.isdigit():

@@ -8,7 +8,7 @@ import sys
 import pytest
 from drill_steps import check_until_passed, solve_last_drill, start_drill
 from experiment_page import SLOW, button, picture, walk_to_end
-from lab_page import BLUE_BUTTON, GRADED, click_blue_button, take_to_pass
+from lab_page import BLUE_BUTTON, GRADED, answer_open_questions, click_blue_button, take_to_pass
 from playwright.sync_api import expect
 
 from support import nodes
@@ -90,20 +90,23 @@ def pass_with_solution(page, lab, number, scratch):
     solution = make_step(folder, steps[-1]["step"], scratch / number) if steps else folder / "author/reference_python"
     shutil.copytree(solution, work, dirs_exist_ok=True)
     page.reload()
-    onward = page.locator(f"{BLUE_BUTTON}[href]")
-    blue = page.locator(f"{BLUE_BUTTON}:enabled:not([aria-disabled=true])")
-    choice = page.locator(".question:not(.revealed) .choice:visible")
+    blue = page.locator(BLUE_BUTTON)
     for _ in range(CLICKS_MAX):
-        expect(blue.or_(choice).first).to_be_visible(**GRADED)
-        if onward.is_visible():
+        expect(blue.or_(page.locator(".question.unanswered:visible")).first).to_be_visible()
+        answer_open_questions(page)
+        if blue.get_attribute("href"):
             return
-        with page.expect_request_finished():
-            (choice if choice.count() else blue).first.click(**GRADED)
+        is_grading = blue.inner_text() == "Grade"
+        blue.click()
+        if is_grading:
+            expect(page.locator(".lab-bar h1")).to_contain_text("✓ Passed", **GRADED)
+        page.evaluate("() => new Promise(requestAnimationFrame)")
     raise AssertionError(f"lab {number} is not passed after {CLICKS_MAX} clicks")
 
 
 def search_the_sample(page, lab):
     """Types the page's commands, but uses the tests' own pytest in place of a new virtual environment."""
+    expect(page.get_by_role("heading", name="Find two bugs that a test misses")).to_be_visible()
     setup, search = page.locator("main pre").all_inner_texts()
     assert setup.startswith("./lab example\ncd work/example\n") and lab("example").returncode == 0
     for command, status in ((setup.splitlines()[-1], 0), (search, 1)):
@@ -117,7 +120,7 @@ def search_the_sample(page, lab):
 
 
 def solve_suggested_drill(page, lab):
-    page.locator(BLUE_BUTTON).click()
+    click_blue_button(page, re.compile("^Take the drill "))
     start_drill(page)
     script = f'eval "$(./lab env)"; {REPAIRS[page.url.rpartition("/")[2]]}'
     subprocess.run(["bash", "-ec", script], cwd=ROOT, check=True, **lab.options)
