@@ -72,7 +72,8 @@ Failure why_no_report(const Model& model, const Step& step, const Message& expec
   } else if (step.name == step_names[two_dead]) {
     failure.advice =
         find_program(model, step.act, ProgramState::Is::Ended) != nullptr
-            ? msg("without a majority, requests fail or time out. Handle that error, and still send "
+            ? msg("without a majority, requests fail or time out. Handle that error, and still "
+                  "send "
                   "the report")
             : msg("the runbook was still waiting. Give each request a timeout of about 5 seconds");
     failure.is_diagnosed = true;
