@@ -71,7 +71,8 @@ if "SCHEMA_REGISTRY_URL" in os.environ:
 consumer = Consumer(settings | reading | {
     "group.id": os.environ["READERS"], "auto.offset.reset": "earliest", "enable.auto.commit": False,
     "max.partition.fetch.bytes": 1})
-producer = Producer(settings | writing | ({"transactional.id": "given"} if "transaction" in given or given == "id" else {}))
+has_id = "transaction" in given or given == "id"
+producer = Producer(settings | writing | ({"transactional.id": "given"} if has_id else {}))
 if "record" in given:
     consumer.subscribe(["weather"])
     while (message := consumer.poll()).error():
