@@ -32,7 +32,8 @@ EXAMPLES = {
 PATHS = [route["path"] for route in json.loads((PAGE / "routes.json").read_text())]
 ADDRESSES = [address for path in PATHS for address in (EXAMPLES[path] if re.search("[*?]", path) else [path])]
 FIXED_ADDRESSES = [path.removesuffix("/?") for path in PATHS if "*" not in path]
-IS_LOADED = "() => document.querySelector('main, .both') && !/… *$/.test(document.querySelector('.empty')?.innerText)"
+IS_LOADED = """() => document.querySelector('main, .both, .empty') !== null
+  && !document.querySelector('.empty')?.innerText.endsWith('…')"""
 # The window, and the part of it that scrolls on the pages with lists.
 OVERFLOW = """() => [...document.querySelectorAll('html, main, .long-list')]
   .filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth).map(({ tagName }) => tagName)"""
@@ -54,7 +55,7 @@ class Browser:
         too_wide = []
         for address in addresses:
             self.page.goto(address)
-            self.page.wait_for_function(IS_LOADED)
+            wait_until(lambda: self.page.evaluate(IS_LOADED), f"{address} is loaded", interval=0.1)
             assert self.page.get_by_role("alert").all_inner_texts() == [], address
             too_wide += [f"{address}: {tag}" for tag in self.page.evaluate(OVERFLOW)]
         assert (too_wide, self.errors) == ([], [])

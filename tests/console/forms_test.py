@@ -25,6 +25,7 @@ STATE = """(field) => ({
   text: field.closest('.CodeMirror')?.CodeMirror.getValue() ?? field.value,
   selection: field.closest('.CodeMirror')?.CodeMirror.getSelection() ?? [field.selectionStart, field.selectionEnd],
 })"""
+IS_ONE_LINE = "({ type }) => ['text', 'number', 'search'].includes(type)"
 DRAWN = "() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))"
 
 
@@ -81,7 +82,7 @@ class Visit:
         for selector, keys in self.form.keys.items():
             field = self.field(selector)
             field.focus()
-            if field.evaluate("({ type }) => ['text', 'number', 'search'].includes(type)"):
+            if field.evaluate(IS_ONE_LINE):
                 self.page.keyboard.press("Control+a")
             for key in keys:
                 self.page.keyboard.press({"\t": "Tab"}.get(key, key), delay=20)
@@ -149,6 +150,9 @@ def test_a_form_keeps_what_was_typed_and_sends_it_once(visit: Visit) -> None:
     page, typed = visit.page, visit.state()
     visit.wait_for_refreshes(2)
     assert visit.state() == typed, "a refresh has changed the form"
+    for field, keys in zip(visit.fields, visit.form.keys.values(), strict=True):
+        if field.evaluate(IS_ONE_LINE):
+            assert field.input_value() == keys, "a refresh has replaced what was typed"
 
     for language in ("ru", "en"):
         page.locator("select.language").select_option(language)
