@@ -171,7 +171,7 @@ def test_pasted_examples_in_python_pass_once_they_are_adapted(lab, language, tmp
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("lab, language", cases("sh", "cpp", "go", "java", labs=[*LABS, "30", "31"]))
+@pytest.mark.parametrize("lab, language", cases("sh", "cpp", "go", "java", labs=[*LABS, "07", "12", "21", "30", "31"]))
 def test_pasted_examples_compile(lab, language, tmp_path, new_page):
     skip_without(language if language in ("go", "java") else "")
     work = with_pasted_examples(lab, language, tmp_path, new_page)
