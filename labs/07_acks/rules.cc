@@ -130,7 +130,6 @@ bool is_order(const Model& model, const Record& record) {
   return std::ranges::count(model.run.list("orders"), record.value.value_or("")) > 0;
 }
 
-// A wrong value does not end the run, so that the starter still writes its ledger.
 Finding acks_are_all(const Model& model) {
   const Message expected = msg("the producer of orders uses acks=all");
   const auto sent = model.sent(orders_topic);
@@ -147,7 +146,7 @@ Finding acks_are_all(const Model& model) {
                             : msg("with acks=1 the leader answers before its followers have the "
                                   "record. If it dies then, the record is lost. Set {}",
                                   acks_setting)},
-          model.end.has_value());
+          true);
     }
   }
   return pass_with(expected, msg("every request asked for all in-sync replicas"), sent);

@@ -168,7 +168,7 @@ Finding check_sink(const Model& model, const Mode& mode, const Message& expected
       diagnose_rejected_commit(model, one.index, finding);
     } else if (const Commit* past = mode.commit_past(model, one.index)) {
       finding.saw = msg(
-          "frame {} commits offset {}, so nobody reads offset {} again; but {} is not in "
+          "frame {}: the commit is {}, so nobody reads offset {} again; but {} is not in "
           "sent-invoices",
           past->frame, past->offset, one.index, shown(model.run.list(mode.source).at(one.index)));
       finding.advice = advice_on_order(mode);

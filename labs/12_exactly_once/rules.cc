@@ -157,7 +157,7 @@ Finding offsets_are_transactional(const Model& model) {
       commits.push_back(commit);
       if (commit.transactional_id.empty()) {
         return fail_with({expected,
-                          msg("frame {} commits offset {} of {} outside of a transaction",
+                          msg("frame {}: offset {} of {} is committed outside of a transaction",
                               commit.frame, commit.offset, stage.source),
                           advice_on_plain_commit(model)},
                          true);
@@ -259,7 +259,7 @@ std::optional<Finding> aborted_order_is_read(const Model& model) {
       return fail_with(
           {msg("orders is read with isolation.level = read_committed"),
            msg("{}; the transaction of {} was aborted",
-               msg("frame {} reads with read_uncommitted", fetch.frame),
+               msg("frame {}: the consumer reads with read_uncommitted", fetch.frame),
                shown(order->value.value_or(""))),
            msg("the shop writes orders in transactions, too. Set {} in both workers",
                committed_only)},
@@ -280,7 +280,7 @@ Finding only_committed_is_read(const Model& model) {
   const auto records = model.sent("invoices");
   const auto aborted = std::ranges::find(records, Fate::Aborted, &Record::fate);
   const Message saw =
-      msg("frame {} reads with read_uncommitted", fetch->frame);
+      msg("frame {}: the consumer reads with read_uncommitted", fetch->frame);
   return fail_with(
       {expected,
        aborted == records.end()

@@ -224,7 +224,7 @@ Finding failed_orders_step_aside(const Model& model) {
     if (was_awaited(model, *late)) {
       Finding finding = fail_with(
           {expected,
-           msg("frame {} charges the new order {} only after a pause, like each order before it",
+           msg("frame {}: the new order {} is charged only after a pause, like each order before it",
                late->attempts[0].charge->frame, shown(late->value)),
            msg("the worker of orders must never sleep. Wait only if SOURCE is retry")},
           true);
