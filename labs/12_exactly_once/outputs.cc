@@ -163,10 +163,12 @@ bool diagnose_skip(const Model& model, const Stage& stage, const std::string& ou
     return false;
   }
   const size_t count = attempts.size();
-  finding.headline = count > 1 ? msg("the worker repeated a transaction, and then skipped its input")
-                               : msg("the worker skipped the input of a rejected transaction");
-  finding.saw = msg("frame {}: the worker goes on with {}, although no transaction has committed {}",
-                    next->frame, shown(next->value.value_or("")), shown(output));
+  finding.headline = count > 1
+                         ? msg("the worker repeated a transaction, and then skipped its input")
+                         : msg("the worker skipped the input of a rejected transaction");
+  finding.saw =
+      msg("frame {}: the worker goes on with {}, although no transaction has committed {}",
+          next->frame, shown(next->value.value_or("")), shown(output));
   finding.fault = model.fault_line(rejected->frame);
   finding.advice =
       count > 1

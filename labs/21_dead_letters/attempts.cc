@@ -222,12 +222,13 @@ Finding failed_orders_step_aside(const Model& model) {
       return not_reached(expected);
     }
     if (was_awaited(model, *late)) {
-      Finding finding = fail_with(
-          {expected,
-           msg("frame {}: the new order {} is charged only after a pause, like each order before it",
-               late->attempts[0].charge->frame, shown(late->value)),
-           msg("the worker of orders must never sleep. Wait only if SOURCE is retry")},
-          true);
+      Finding finding =
+          fail_with({expected,
+                     msg("frame {}: the new order {} is charged only after a pause, like each "
+                         "order before it",
+                         late->attempts[0].charge->frame, shown(late->value)),
+                     msg("the worker of orders must never sleep. Wait only if SOURCE is retry")},
+                    true);
       finding.headline = msg("new orders wait for a pause, too");
       return finding;
     }
