@@ -6,9 +6,9 @@
 #include <bit>
 #include <cstdint>
 
-#include "broker/base/utf8.h"
 #include "labs/console/cluster/preview.h"
 #include "labs/grader/model/json_text.h"
+#include "protocol/wire.h"
 
 namespace kraftlab::console {
 namespace {
@@ -86,7 +86,7 @@ bool is_shown_as_binary(std::string_view bytes) {
   const auto is_control = [](char c) {
     return (static_cast<uint8_t>(c) < ' ' && !json_blanks.contains(c)) || c == '\x7f';
   };
-  return std::ranges::any_of(bytes, is_control) || !kafka::utf8_prefix(bytes, bytes.size());
+  return std::ranges::any_of(bytes, is_control) || !kafka::is_utf8(bytes);
 }
 
 bool has_value_at(const json& document, const json::json_pointer& pointer) {
