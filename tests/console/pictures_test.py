@@ -113,7 +113,9 @@ def test_calls_show_the_unpaid_orders_below_the_committed_offset(console, tmp_pa
 
 
 def test_a_stale_total_is_shown_with_the_owners_of_its_partition(console, tmp_path):
-    (tmp_path / "run").write_bytes(lzma.decompress(stored_runs.file_of("31", "wrong_restores_at_the_start").read_bytes()))
+    (tmp_path / "run").write_bytes(
+        lzma.decompress(stored_runs.file_of("31", "wrong_restores_at_the_start").read_bytes())
+    )
     command = [LABS, "evidence", tmp_path / "run", "--document", "--packed"]
     console.answers["/api/runs/1"] = json.loads(subprocess.check_output(command, env=environment_of(tmp_path)))
     console.open("/run/1")

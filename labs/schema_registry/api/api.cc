@@ -82,8 +82,7 @@ std::optional<std::map<char, std::string>> parts_in(const std::vector<std::strin
 Outcome<> check_subject(const std::string& subject) {
   const bool has_control =
       std::ranges::any_of(subject, [](unsigned char c) { return c < ' ' || c == 0x7F; });
-  if (subject.size() > subject_bytes_max || has_control ||
-      !kafka::is_utf8(subject)) {
+  if (subject.size() > subject_bytes_max || has_control || !kafka::is_utf8(subject)) {
     return failure(Code::InvalidSubject,
                    "A subject's name is UTF-8 of at most {} bytes, without control characters",
                    subject_bytes_max);
