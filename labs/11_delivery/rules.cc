@@ -74,8 +74,9 @@ Finding positions_are_committed(const Model& model) {
       if (commit.group != commits.front().group) {
         return fail_with(
             {msg("all commits of {} are for one group", mode.source),
-             msg("frame {} names the group {}, and frame {} names {}", commits.front().frame,
-                 shown(commits.front().group), commit.frame, shown(commit.group)),
+             msg("frame {}: a commit names the group {}; frame {}: a later one names {}",
+                 commits.front().frame, shown(commits.front().group), commit.frame,
+                 shown(commit.group)),
              msg("a new group starts from the beginning. Keep the same {}", terms::group_id)},
             true);
       }
@@ -129,7 +130,7 @@ Finding commits_name_the_next(const Model& model) {
     if (mode.program == invoice_mode.program && mode.is_over(model) && !mode.has_ended(model)) {
       Finding finding = fail_with(
           {msg("the worker ends after the last invoice, so that the next mode can start"),
-           msg("frame {} committed the end of invoices, and the worker kept running",
+           msg("frame {}: the worker committed the end of invoices, and kept running",
                commits.back().frame),
            msg("end the program when the group's offset is COUNT, also right after a restart")});
       finding.headline = msg("the worker did not exit after the last invoice");
@@ -216,12 +217,12 @@ Finding no_advert_is_sent_twice(const Model& model) {
         static_cast<size_t>(std::ranges::find(adverts, effect.value) - adverts.begin());
     const Commit* commit = advert_mode.commit_past(model, offset);
     if (commit == nullptr || !is_done_before(model, *commit, effect)) {
-      Finding early = fail_with(
-          {msg("each advert is sent after its offset is committed"),
-           msg("frame {} sends {} before that. A worker on another machine could send it again",
-               effect.frame, shown(adverts.at(offset))),
-           advice_on_order(advert_mode)},
-          advert_mode.is_over(model));
+      Finding early = fail_with({msg("each advert is sent after its offset is committed"),
+                                 msg("frame {}: {} is sent before its commit. A worker on another "
+                                     "machine could send it again",
+                                     effect.frame, shown(adverts.at(offset))),
+                                 advice_on_order(advert_mode)},
+                                advert_mode.is_over(model));
       diagnose_rejected_commit(model, offset, early);
       return early;
     }
@@ -302,7 +303,8 @@ Finding few_adverts_are_lost(const Model& model) {
       finding.fault = model.fault_of_sender(*past);
       finding.advice =
           std::cmp_greater(past->offset, one.index + at_risk_max)
-              ? msg("frame {} committed offset {}. Commit for at most 5 records at a time",
+              ? msg("frame {}: the worker committed offset {}. Commit for at most 5 records at a "
+                    "time",
                     past->frame, past->offset)
               : msg("after each commit, send its adverts and wait for them with {}", terms::flush);
     }

@@ -31,7 +31,7 @@ void diagnose_repeat(const Model& model, const Stage& stage, const Difference& r
   });
   if (first != nullptr && input != inputs.end() && first->offset == input->offset) {
     finding.advice =
-        msg("frame {} committed offset {}, which is that input itself. Give {} the "
+        msg("frame {}: the worker committed offset {}, which is that input itself. Give {} the "
             "offset to read next: {}",
             first->frame, first->offset, send_offsets, next_offset);
   } else if (first != nullptr && again != nullptr && first->group != again->group) {

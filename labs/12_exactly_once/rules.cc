@@ -117,8 +117,8 @@ Finding output_without_offset(const Model& model, const Stage& stage, const Reco
   for (const Difference& one : differences(model, expected_output(model, stage))) {
     if (one.kind == Difference::Kind::Repeated && !commit_with(model, stage, one.earlier)) {
       return fail_with({expected,
-                        msg("the transaction of frame {} was committed without an offset, so frame "
-                            "{} wrote {} again",
+                        msg("frame {}: a transaction was committed without an offset, so a later "
+                            "one (frame {}) wrote {} again",
                             one.earlier.frame, one.record.frame, shown(*one.record.value)),
                         advice,
                         crash_after(model, stage, one.earlier.frame),
@@ -127,7 +127,7 @@ Finding output_without_offset(const Model& model, const Stage& stage, const Reco
     }
   }
   return fail_with(
-      {expected, msg("the transaction of frame {} was committed without an offset", output.frame),
+      {expected, msg("frame {}: a transaction was committed without an offset", output.frame),
        advice},
       model.end.has_value());
 }
@@ -193,8 +193,8 @@ std::optional<Failure> unfenced(const Model& model, const Transaction& old) {
   } else if (!old.commits.empty() && init != model.producer_inits.end() &&
              init->timeout_ms > timeout_ms_max) {
     failure.saw =
-        msg("frame {}: the replacement has the new id {}. The offset of frame {} stays in an open "
-            "transaction for {} s, and the group waits for it",
+        msg("frame {}: the replacement has the new id {}. The old worker's offset (frame {}) stays "
+            "in an open transaction for {} s, and the group waits for it",
             successor->frame, shown(successor->transactional_id),
             model.commits.at(old.commits.front()).frame, init->timeout_ms / 1000);
   }

@@ -114,8 +114,10 @@ bool has_new_ids(const Model& model) {
 }
 
 Message SharedId::line() const {
-  return msg("frames {} and {}: both workers use {}", first->frame, second->frame,
-             shown(second->transactional_id));
+  return msg(
+      "frame {}: one worker starts its producer, and then the other (frame {}); both workers use "
+      "{}",
+      first->frame, second->frame, shown(second->transactional_id));
 }
 
 std::optional<SharedId> shared_id(const Model& model) {

@@ -41,8 +41,9 @@ Finding offset_is_past_the_input(const Model& model) {
       }
       if (commit->offset <= order.offset) {
         return contradicted_by(
-            msg("frame {} commits offset {}, so a restart reads the order at offset {} again",
-                commit->frame, commit->offset, order.offset));
+            msg("the transaction commits offset {}, so a restart reads the order at offset {} "
+                "again. Add one to the order's offset",
+                commit->offset, order.offset));
       }
       commits.push_back(*commit);
     }

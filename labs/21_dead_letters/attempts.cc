@@ -211,7 +211,7 @@ Finding failed_orders_step_aside(const Model& model) {
   if (const Record* retry = retry_before_new_order(model, orders)) {
     return fail_with(
         {expected,
-         msg("a new order came during a pause, and waited until frame {} had retried {}",
+         msg("a new order came during a pause, and waited for the retry (frame {}) of {}",
              retry->frame, shown(retry->value.value_or(""))),
          msg("the worker of orders must never sleep. Only the worker of retry waits")},
         true);
@@ -237,7 +237,7 @@ Finding failed_orders_step_aside(const Model& model) {
   if (holdup && holdup->duration_us <
                     std::max(shortest_pause_us, usual_holdup_us(orders) + shortest_pause_us / 2)) {
     return pass_with(expected,
-                     msg("frame {} charges the next order while {} waits",
+                     msg("frame {}: the next order is charged while {} waits",
                          holdup->next_charge->frame, shown(holdup->order->value)),
                      *holdup->next_charge);
   }
@@ -271,11 +271,12 @@ Finding retries_wait(const Model& model) {
         const Record& answer = *failures[std::min<size_t>(nth, failures.size()) - 1]->answer;
         if (const int64_t pause_us = charge.arrived_us - answer.arrived_us;
             pause_us < shortest_pause_us) {
-          return fail_with({expected,
-                            msg("frame {} charges {} again, {} ms after the answer in frame {}",
-                                charge.frame, shown(order.value), pause_us / 1000, answer.frame),
-                            advice_on_pause(order)},
-                           true);
+          return fail_with(
+              {expected,
+               msg("frame {}: {} is charged again, {} ms after the bank's answer (frame {})",
+                   charge.frame, shown(order.value), pause_us / 1000, answer.frame),
+               advice_on_pause(order)},
+              true);
         }
       }
       retries.push_back(charge);
@@ -298,8 +299,8 @@ Finding retries_end(const Model& model) {
     if (order.is_undisturbed() && std::ssize(order.attempts) > attempts_max) {
       return fail_with(
           {expected,
-           msg("frame {} is attempt {} at {}", order.attempts[attempts_max].charge->frame,
-               attempts_max + 1, shown(order.value)),
+           msg("frame {}: this charge is attempt {} at {}",
+               order.attempts[attempts_max].charge->frame, attempts_max + 1, shown(order.value)),
            msg("this order may never succeed. Count its attempts in the header "
                "attempts, and stop at ATTEMPTS")},
           true);

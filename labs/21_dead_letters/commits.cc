@@ -64,8 +64,9 @@ bool has_gone_beyond(const Model& model, const Job& job, const std::vector<Charg
 Finding skipped(const Model& model, const Job& job, const std::vector<Job>& jobs,
                 const Message& expected) {
   Finding finding = fail_with(
-      {expected, msg("frame {} commits past {} at offset {} of {}, and no worker has passed it on",
-                     job.commit->frame, shown(job.order->value), job.offset, job.topic)});
+      {expected,
+       msg("frame {}: a worker commits past {} at offset {} of {}, and no worker has passed it on",
+           job.commit->frame, shown(job.order->value), job.offset, job.topic)});
   const Record* answer = answer_at_commit(job);
   if (looks_outdated(job, jobs)) {
     finding.advice =
@@ -140,11 +141,11 @@ Finding writes_come_before_commits(const Model& model) {
     const std::string value = shown(job.order->value);
     Finding finding = fail_with(
         {expected,
-         answer != nullptr
-             ? msg("frame {} commits past {} before the broker has confirmed its record in {}",
-                   job.commit->frame, value, destination_of(job, *answer))
-             : msg("frame {} commits past {} before the bank has answered", job.commit->frame,
-                   value),
+         answer != nullptr ? msg("frame {}: a worker commits past {} before the broker has "
+                                 "confirmed its record in {}",
+                                 job.commit->frame, value, destination_of(job, *answer))
+                           : msg("frame {}: a worker commits past {} before the bank has answered",
+                                 job.commit->frame, value),
          std::ranges::count(job.order->writes, 0, &Record::acks) > 0
              ? msg("with acks=0 the broker confirms nothing. Use {}", terms::acks_all)
              : msg("a crash at this moment loses the order. Set {}. First write, and wait with "

@@ -160,8 +160,8 @@ Finding workers_charge_orders(const Model& model) {
       };
       if (std::ranges::none_of(order.attempts, is_its_source)) {
         return fail_with({expected,
-                          msg("frame {} writes {} before the bank has sent it", receipt->frame,
-                              shown(order.receipt)),
+                          msg("frame {}: a worker writes {} before the bank has sent it",
+                              receipt->frame, shown(order.receipt)),
                           msg("charge each order first, and let the bank's answer decide")},
                          true);
       }

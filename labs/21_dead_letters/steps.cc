@@ -47,6 +47,13 @@ std::vector<FailedCopy> failed_copies(const Model& model) {
   return copies;
 }
 
+// A crash repeats attempts that no header has counted, so the header must have reached the limit, too.
+bool has_used_all_attempts(const FailedCopy& copy) {
+  const auto header = copy.headers.find("attempts");
+  return copy.failures >= attempts_max && header != copy.headers.end() &&
+         kafka::parse_number<int64_t>(header->second).value_or(0) == attempts_max;
+}
+
 Finding failed_orders_are_routed(const Model& model) {
   const std::vector<FailedCopy> copies = failed_copies(model);
   for (const FailedCopy& copy : copies) {
@@ -54,6 +61,12 @@ Finding failed_orders_are_routed(const Model& model) {
     if (copy.topic == "retry" ? is_declined : !is_declined && copy.failures < attempts_max) {
       return contradicted_by(msg("frame {}: an order goes to {} after attempt {} and the answer {}",
                                  copy.frame, copy.topic, copy.failures, shown(copy.refusal)));
+    }
+    if (copy.topic == "retry" && has_used_all_attempts(copy)) {
+      return contradicted_by(
+          msg("an order goes to retry, although its header says that {} attempts have failed. "
+              "Write it to dead-letters instead",
+              attempts_max));
     }
   }
   return met_by(has_each_kind_of_failure(model) ? Witness(copies) : Witness());
