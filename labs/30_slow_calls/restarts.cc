@@ -108,8 +108,8 @@ void explain_repeat(const std::vector<BankOrder>& orders, const BankOrder& repea
   } else if (is_called_by(*unpaid, stopped)) {
     cause = msg("The program had exited before it finished the call for {}", value_of(*unpaid));
     failure.advice =
-        msg("catch SIGTERM. Then take no new orders, finish and commit those that you have, and "
-            "only then exit");
+        msg("after SIGTERM, the loop must go on without taking new orders, until the list orders "
+            "is empty. Exit only then");
   } else {
     cause = msg("The program had exited without a call for {} at offset {}", value_of(*unpaid),
                 unpaid->input->offset);

@@ -141,8 +141,8 @@ bool diagnose_restore(const Model& model, const Record& wrong, Finding& finding)
       msg("an earlier owner's write of {} arrived late, in frame {}, after the newer {}",
           shown(late->value.value_or("")), late->frame, shown(previous->value.value_or("")));
   finding.advice =
-      msg("the last record of a key is not always its newest state. Write the input's "
-          "offset into each output, and restore the record with the highest offset");
+      msg("the last record of a key is not always its newest state. Compare the input's offset "
+          "that each output stores, not the output's own offset, and keep the highest");
   return true;
 }
 

@@ -27,7 +27,8 @@ std::string name_of_act(const std::vector<Environment>& acts, int program) {
   const size_t act = static_cast<size_t>(program) - 1;
   const std::string role = act < acts.size() ? role_in_act(acts[act]) : "";
   if (role.empty()) {
-    return fmt::format("Program {}", program);
+    const bool is_instance = act < acts.size() && acts[act].contains("INSTANCE");
+    return fmt::format("{} {}", is_instance ? "Instance" : "Program", program);
   }
   return std::ranges::count(acts, role, role_in_act) > 1 ? fmt::format("{}-{}", role, program)
                                                          : role;

@@ -98,7 +98,8 @@ Result<std::vector<LabStep>> load_steps(const LabFiles& lab) {
     for (int stage = 1; stage <= lab.stages; ++stage) {
       steps.push_back(
           {.checks = {fmt::format("{}.{}", lab.id, stage)},
-           .verdict = stage < lab.stages ? fmt::format("{}.{}", lab.id, stage + 1) : "PASS"});
+           .verdict = stage < lab.stages ? fmt::format("{}.{}", lab.id, stage + 1) : "PASS",
+           .needs_edit = true});
     }
   }
   for (LabStep& step : steps) {

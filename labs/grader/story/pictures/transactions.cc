@@ -159,7 +159,7 @@ class WorkerItems {
     for (const Event& event : model_.events) {
       const auto* state = std::get_if<ProgramState>(&event.state);
       if (state != nullptr && state->is == ProgramState::Is::Suspended) {
-        add_fault({.program = state->program, .arrived_us = event.time_us}, "is suspended");
+        add_fault({.program = state->program, .arrived_us = event.time_us}, "is frozen");
       }
     }
   }
