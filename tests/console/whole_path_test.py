@@ -1,6 +1,7 @@
 """From ./lab up along each path, with real grades. path_buttons_test.py is the quick form."""
 
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -107,15 +108,17 @@ def pass_with_solution(page, lab, number, scratch):
 def search_the_sample(page, lab):
     """Types the page's commands, but uses the tests' own pytest in place of a new virtual environment."""
     expect(page.get_by_role("heading", name="Find two bugs that a test misses")).to_be_visible()
-    setup, search = page.locator("main pre").all_inner_texts()
-    assert setup.startswith("./lab example\ncd work/example\n") and lab("example").returncode == 0
+    copy, setup, search, sample = page.locator("main pre").all_inner_texts()
+    assert copy == "./lab example"
+    [folder] = shlex.split(re.search(r"^  cd (.+)", lab("example").stdout, re.MULTILINE)[1])
     for command, status in ((setup.splitlines()[-1], 0), (search, 1)):
         expect(page.get_by_role("status")).to_contain_text("This step is done when")
         words = [sys.executable, "-m", *command.split()]
-        done = subprocess.run(words, cwd=lab.state / "work/example", capture_output=True, **lab.options)
+        done = subprocess.run(words, cwd=folder, capture_output=True, **lab.options)
         assert done.returncode == status, done
     report = " ".join(done.stdout.split())
-    assert "BROKEN A second copy" in report and "RISK There was no fault" in report, "the page names these"
+    for line in [*sample.splitlines(), "RISK There was no fault"]:
+        assert " ".join(line.removesuffix("...").split()) in report, "the page quotes this"
     expect(page.get_by_role("status")).to_contain_text("This step is done:")
 
 

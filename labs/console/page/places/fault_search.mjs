@@ -9,11 +9,12 @@ import { h } from '../view.mjs';
 const step_id = 'fault-search';
 const every_ms = 3000;
 
-const setup = `./lab example
-cd work/example
-python3 -m venv .venv && . .venv/bin/activate && pip install pytest confluent-kafka
+const setup = `python3 -m venv .venv && . .venv/bin/activate && pip install pytest confluent-kafka
 pytest test_totals.py::test_totals`;
 const search = 'pytest --every-fault test_totals.py::test_totals';
+const sample_entry = `BROKEN   A second copy of the service took over the partitions of orders ...
+  said   AssertionError: a total is wrong
+  saw    The second copy read totals, and wrote to it. The first copy then ...`;
 const comparison = `diff totals.py fixed_totals.py
 pytest --every-fault test_totals.py::test_fixed_totals`;
 
@@ -23,12 +24,18 @@ const paragraph = (text) => h('p', null, withCode(text));
 /** @type {(title: string, ...content: unknown[]) => unknown} */
 const stage = (title, ...content) => h('li', null, h('h2', null, title), content);
 
+/** @type {(question: string, answer: string) => unknown} */
+const selfCheck = (question, answer) => [
+  paragraph(question),
+  h('details', null, h('summary', null, t('Show the answer')), paragraph(answer)),
+];
+
 const stages = () => [
   stage(
     t('Run the test'),
-    paragraph(
-      t('In a terminal, go to the folder in which you ran `./lab up`, and run these commands. The test passes.'),
-    ),
+    paragraph(t('In a terminal, go to the folder in which you ran `./lab up`, and copy the sample.')),
+    copyable('./lab example'),
+    paragraph(t('Go to the copy with the `cd` command that this prints. There, run the test. It passes.')),
     copyable(setup),
   ),
   stage(
@@ -44,22 +51,36 @@ const stages = () => [
     t('Read the report'),
     paragraph(
       t(
-        '`BROKEN` marks a fault that made the test fail twice. Find the entry about a second copy of the service. Its line `saw` says what the first copy did not do when its partitions came back. You fixed this bug in lab 31.',
+        '`BROKEN` marks a fault that made the test fail, also when the search repeated the run to rule out chance. The line `said` is the message of the test, and the line `saw` is what the broker recorded. Find this entry in your report:',
+      ),
+    ),
+    h('pre', { lang: 'en' }, sample_entry),
+    selfCheck(
+      t('What did the first copy not do when its partitions came back?'),
+      t('It did not read `totals` again, so it continued from outdated totals. You fixed this bug in lab 31.'),
+    ),
+    paragraph(
+      t(
+        '`RISK` marks a run that passed, although its requests show a danger. The search also runs the test without a fault, and the second bug is visible even there. Find the entry that says "There was no fault".',
+      ),
+    ),
+    selfCheck(
+      t('What did the service commit too early?'),
+      t(
+        'It committed the offset after later orders while a slow order had no total yet. A crash at that moment would lose the slow order. You fixed this bug in lab 30.',
       ),
     ),
     paragraph(
       t(
-        '`RISK` marks a run that passed, although its requests show a danger. Find the entry that says "There was no fault". What did the service commit too early? You fixed this bug in lab 30.',
+        'Then open `totals.py`. The comments `Bug 1` and `Bug 2` mark the two places. You need not fix them, but if you do, search again.',
       ),
     ),
-    paragraph(t('Then open `totals.py`. The comments `Bug 1` and `Bug 2` mark the two places.')),
   ),
 ];
 
 const afterwards = () => [
   paragraph(t('If you like, compare the repaired service, and search it too. The search finds nothing there.')),
   copyable(comparison),
-  h('p', null, h('a', { href: '/notes/manual/your_tests.md' }, t('Search your own service, in any language'))),
 ];
 
 export default class FaultSearchPlace {
@@ -96,7 +117,7 @@ export default class FaultSearchPlace {
         { class: 'lead' },
         withCode(
           t(
-            'The sample service `totals.py` keeps a running total for each customer. Its test passes, but it has two bugs that appear only when something goes wrong. A fault search makes things go wrong on purpose.',
+            'The sample service `totals.py` keeps a running total for each customer. Its test passes, but it has two bugs that do harm only when something goes wrong. A fault search makes things go wrong on purpose.',
           ),
         ),
       ),
@@ -109,6 +130,7 @@ export default class FaultSearchPlace {
       ),
       h('ol', null, stages()),
       isDone && afterwards(),
+      h('p', null, h('a', { href: '/notes/manual/your_tests.md' }, t('Search your own service, in any language'))),
     );
   }
 }
