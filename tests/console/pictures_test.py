@@ -105,7 +105,7 @@ def test_calls_show_the_unpaid_orders_below_the_committed_offset(console, tmp_pa
         picture = console.page.get_by_role("figure", name="calls")
         expect(picture).to_be_visible()
         console.page.keyboard.press("End")
-        expect(picture).to_contain_text("Earlier, at SIGKILL")
+        expect(picture).to_contain_text("Earlier, when the grader killed the program")
         at_kill = picture.locator(".orders").nth(1)
         expect(at_kill.get_by_role("button", name="call is open")).to_have_count(1)
         expect(at_kill.locator(".is-paid")).to_have_count(9)

@@ -4,7 +4,7 @@ import re
 
 import pytest
 from experiment_page import button
-from lab_page import BLUE_BUTTON, answer_open_questions, click_blue_button, region, take_to_pass
+from lab_page import BLUE_BUTTON, GRADED, answer_open_questions, click_blue_button, region, take_to_pass
 from playwright.sync_api import expect
 
 from support import stored_runs
@@ -116,8 +116,50 @@ def test_the_replay_keeps_the_slow_parcel_in_view(course, page):
 
 def test_missing_records_are_shown_beside_their_input(course, page):
     shown = picture_of(course, page, "01", "mistake_polls_once_without_a_commit")
-    expect(row(shown, "cities, missing").get_by_role("listitem").first).to_have_text("Noraburg")
+    expect(row(shown, "missing, not in cities").get_by_role("listitem").first).to_have_text("Noraburg")
     expect(row(shown, "more-cities").locator(".subject").first).to_have_text("1Noraburg")
+
+
+def test_a_row_counts_the_records_that_the_recording_leaves_out(course, page):
+    """A recording has only the first records of a large batch."""
+    ledger = row(picture_of(course, page, "07", "step_3"), "ledger")
+    total, *folds = map(int, re.findall(r"(\d+) (?:earlier |more )?records", ledger.inner_text()))
+    assert total > 100 and sum(folds) + ledger.get_by_role("listitem").count() == total
+
+
+def test_a_named_record_is_drawn_although_it_is_late_in_its_batch(course, page):
+    finding = {"topic": "ledger", "partition": 0, "offset": 110, "frame": 7, "value": "late"}
+    begin(course, page, "07")
+    cells = page.evaluate(
+        """async (found) => {
+          const { rowsOf } = await import(new URL('model/run_logs.mjs', document.querySelector('script[src]').src));
+          const segments = [{ from: 0, to: 200, frame: 7, records: [[0, 0, null, 'a']] }];
+          const log = { node: 1, start: 0, end: 200, segments };
+          const partition = { topic: 'ledger', index: 0, logs: new Map([[1, log]]) };
+          const state = { partitions: new Map([['', partition]]), fateOf: () => '' };
+          const [{ cells }] = rowsOf(state, { records: [found], frames: [] }, new Set());
+          return cells.map((cell) => [cell.offset, cell.value.text, cell.isSubject, cell.isBeforeGap]);
+        }""",
+        finding,
+    )
+    assert cells == [[0, "a", False, True], [110, "late", True, True]]
+
+
+def test_a_step_that_is_not_done_says_what_it_lacks_in_the_result(course, page):
+    course.order("start", "05", **{"in": "python"})
+    page.goto(f"{course.address}/lab/05?token={course.token}")
+    button(page, "Grade").click()
+    expect(region(page, "Picture of the run")).to_be_visible(**GRADED)
+    answer_open_questions(page)
+    button(page, "Go on to step 2").click()
+    expect(region(page, "Verdict")).to_contain_text(re.compile("Not met.*batch to batch.*So far", re.S))
+
+
+def test_a_stage_begins_in_the_editor(course, page):
+    begin(course, page, "31")
+    click_blue_button(page, "Go to step 1")
+    answer_open_questions(page)
+    expect(page.locator(BLUE_BUTTON)).to_have_text(["Go to the editor"])
 
 
 @pytest.mark.parametrize(
@@ -130,6 +172,8 @@ def test_missing_records_are_shown_beside_their_input(course, page):
         ("15", "step_4", ".log-row", "healthy leader="),
         ("17", "step_1", ".lag-chart", "× the topic"),
         ("25", "step_3", ".of-replicas", "stopped"),
+        ("30", "step_2", ".of-calls .quoted", "2 calls"),
+        ("31", "wrong_restores_at_the_start", ".of-owners .quoted", "✕"),
     ],
 )
 def test_what_the_sentence_is_about_is_in_view_and_whole(lab, run, selector, text, course, page):

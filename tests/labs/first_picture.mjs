@@ -49,13 +49,23 @@ function measure(view) {
   view.children.filter(isElement).forEach(measure);
 }
 
+// Returns the values that the logs show in a program's transactions, although no table of transactions has them there.
+function strayValues({ pictures, last, cast }) {
+  const tables = pictures.filter(({ kind }) => kind === 'transactions');
+  const listed = tables.flatMap(({ items }) => items.flatMap(({ records }) => records.map(({ frame }) => frame)));
+  return [...last.partitions.values()]
+    .flatMap(({ logs }) => [...logs.values()].flatMap(({ segments }) => segments))
+    .filter(({ transaction, who, frame }) => transaction && cast.of(who)?.isClient && !listed.includes(frame))
+    .flatMap(({ records }) => records.map(([, , , value]) => value));
+}
+
 for (const file of documents) {
   const player = new Player(() => {});
   player.open(unpack(JSON.parse(readFileSync(file, 'utf8'))));
   const { verdict, findings } = player.run;
   const finding = findings.find(({ outcome }) => outcome === 'FAIL');
   const topics = [...new Set([...player.run.last.partitions.values()].map(({ topic }) => topic))];
-  const shown = { verdict, finding, topics, drawings: [] };
+  const shown = { verdict, finding, topics, stray: strayValues(player.run), drawings: [] };
   if (player.beat && !verdict.is_own_error) {
     // The first drawing tells the rows their width.
     measure(runPicture(player, finding, false));

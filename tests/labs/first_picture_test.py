@@ -83,6 +83,8 @@ def contradictions_of_pass(result):
 
 
 def contradictions_in(result):
+    for value in result["stray"]:
+        yield f"a log shows '{value}', which no transaction has stored"
     for drawing in result["drawings"]:
         if word := re.search(f"{GRADERS_OWN}|{PROTOCOL_WORDS}", drawing["text"]):
             yield f"the picture says '{word[0]}'"

@@ -1,8 +1,8 @@
 // A run's result below the editor. It leaves out what the step and the editor show already.
-import { t } from '../labels.mjs';
-import { hasFailed, programFacts, verdict } from '../parts/verdict.mjs';
+import { t, withCode } from '../labels.mjs';
+import { fact, hasFailed, programFacts, verdict } from '../parts/verdict.mjs';
 import { h } from '../view.mjs';
-import { findingView, sawView } from './finding_view.mjs';
+import { detailOf, findingView, sawView } from './finding_view.mjs';
 import { folding } from './folding.mjs';
 import { headline, readingFor, stepAfter } from './result.mjs';
 import { runPicture, showsSomething } from './run_picture.mjs';
@@ -51,12 +51,23 @@ const isLookedAt = ({ cursor }, lab) =>
 
 // The first rule that fails belongs to a later step, so the result leads with what the current step lacks.
 /** @type {(lab: Lab, player: any) => unknown} */
-const unfinishedView = (lab, player) =>
-  headline(
+function unfinishedView(lab, player) {
+  const { checks } = lab.checklist[lab.steps_done];
+  const failed = checks.find(({ state }) => state === 'not-met');
+  const lacking = failed ?? checks.find(({ state }) => state !== 'met');
+  return headline(
     '→',
-    t('Step {} is not done yet. Its checks say what is missing.', lab.steps_done + 1),
+    t('Step {} is not done yet.', lab.steps_done + 1),
+    lacking &&
+      h(
+        'dl',
+        { class: 'reasons' },
+        fact(failed ? t('Not met') : t('Not reached'), withCode(lacking.text)),
+        fact(t('So far'), detailOf(lacking, player.run.findings)),
+      ),
     foldedReasons(player.run.verdict.run, t('What the run shows about a later step'), player, lab),
   );
+}
 
 /** @type {(place: LabPlace, lab: Lab, player: any) => unknown} */
 function verdictView(place, lab, player) {

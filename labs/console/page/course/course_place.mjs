@@ -21,6 +21,7 @@ export class CoursePlace {
   grading = null;
   isMissing = false;
   isPlaced = false;
+  isBehind = false; // Whether a run has ended since `answer` was loaded.
   asked = 0;
 
   /**
@@ -66,6 +67,7 @@ export class CoursePlace {
       await this.app.translated;
       if (turn !== this.asked) return;
       this.answer = answer;
+      this.isBehind = false;
       await this.loaded(answer);
       this.app.redraw();
     }, this);
@@ -82,6 +84,7 @@ export class CoursePlace {
     const hasTicked = (state.progress?.completed_step ?? 0) > (progress?.completed_step ?? 0);
     const hasEnded = state.verdict ? state.verdict.run !== verdict?.run : running && !state.running;
     this.grading = state;
+    if (hasEnded) this.isBehind = true;
     // Reload, so that a verdict is drawn together with the progress that it made.
     if (hasEnded || hasTicked) this.load();
     this.advanced();

@@ -19,6 +19,16 @@ export function withoutFrames(parts) {
 }
 
 /**
+ * Returns what a run shows about a step's check. If the check is a rule, its frames are left out.
+ * @param {import('./types.mjs').Check} check
+ * @param {{ rule: string, saw: string, linked: { saw: (string | number)[] } }[]} findings
+ */
+export function detailOf({ id, detail }, findings) {
+  const found = findings.find(({ rule, saw }) => rule === id && saw === detail);
+  return (found && withoutFrames(found.linked.saw)) || detail;
+}
+
+/**
  * Draws only what the grader saw, without the advice that would answer a question about it.
  * @type {(finding: any) => unknown}
  */

@@ -64,7 +64,7 @@ function isGradeNext(place, lab) {
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
 function controls(place, lab) {
   const { running = false } = place.own ?? {};
-  const isBusy = running || place.result.requested !== '';
+  const isBusy = running || place.isBehind || place.result.requested !== '';
   return h(
     'span',
     { key: 'controls', class: 'controls' },

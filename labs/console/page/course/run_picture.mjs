@@ -146,7 +146,7 @@ function layoutOf(replicas) {
 function missingRows({ records }) {
   const missing = records.filter(({ offset }) => offset < 0);
   const cells = missing.map(({ value }, at) => ({ ...cellOf(at, null, value), isMissing: true, isSubject: true }));
-  const label = { name: missing[0]?.topic, lines: [], problem: t('missing') };
+  const label = { name: t('missing'), lines: [], problem: t('not in {}', missing[0]?.topic) };
   return missing.length > 0 ? [{ ...partitionOf(0, 0, cells), label, marks: [] }] : [];
 }
 

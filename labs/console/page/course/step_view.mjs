@@ -7,7 +7,7 @@ import { h } from '../view.mjs';
 import { answers_file, answersForm, lacksAnswer } from './answers_form.mjs';
 import { codeBlock } from './article.mjs';
 import { checksView } from './checklist.mjs';
-import { withoutFrames } from './finding_view.mjs';
+import { detailOf } from './finding_view.mjs';
 import { hintsPanel } from './panels.mjs';
 import { onward } from './path.mjs';
 import { openQuestion } from './step_cursor.mjs';
@@ -156,12 +156,12 @@ function checksOf(place, lab, step) {
   return checksView(
     shown.map((check) => {
       if (check.state !== 'not-met') return check;
-      const found = findings.find(({ rule, saw }) => rule === check.id && saw === check.detail);
-      const detail = (found && withoutFrames(found.linked.saw)) || check.detail;
+      const detail = detailOf(check, findings);
       if (isUntried && lab.wrong_answers.length === 0) {
-        // If the result is about a later step, only the check can say what this step lacks.
+        // If the result is about a later step, the check says what this step lacks.
         const isNeeded = lab.earlier_step_first && step === lab.steps_done + 1;
-        return { ...check, state: 'not-reached', detail: isNeeded ? detail : '' };
+        const isBegun = isNeeded && checks.some((other) => other.state === 'met');
+        return { ...check, state: isBegun ? 'not-met' : 'not-reached', detail: isNeeded ? detail : '' };
       }
       return { ...check, detail: check.id === explained ? '' : detail };
     }),

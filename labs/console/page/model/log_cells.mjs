@@ -14,9 +14,9 @@ import { isBinary, shortHex } from './preview.mjs';
  * @property {boolean} aborted
  * @property {string} [marker] The kind of a control record: commit, abort or control.
  * @typedef {LogRecord & { segment?: number, removed?: 'deleted' | 'compacted', isSubject?: boolean,
- *           isQuoted?: boolean, isMissing?: boolean }} Cell
+ *           isQuoted?: boolean, isMissing?: boolean, isBeforeGap?: boolean }} Cell
  *   `isSubject` marks a record that the text beside the picture is about, and `isQuoted` one whose
- *   value that text quotes.
+ *   value that text quotes. `isBeforeGap` means that records follow whose contents are unknown.
  * @typedef {object} Partition
  * @property {number} index
  * @property {number} leader

@@ -176,20 +176,26 @@ function isAbout({ records, frames, saw, isReplay }, { topic, index }, { frame =
 
 /**
  * A recording has only the first records of a large batch, and none of a transaction's marker.
+ * The verdict has the values of the later records that it names.
  * @type {(state: any, partition: any, log: any, subject: Subject) => Row['cells']}
  */
 const cellsIn = (state, partition, log, subject) =>
   log.segments.flatMap((/** @type {Segment} */ segment) => {
     const { from, to, base = from, who, records = [] } = segment;
     const fate = state.fateOf(segment);
-    return records
-      .map(([, , key, value], at) => cellOf(base + at, key, value))
+    const named = subject.records
+      .filter((found) => found.topic === partition.topic && found.partition === partition.index)
+      .filter(({ offset, frame }) => frame === segment.frame && offset >= base + records.length)
+      .sort((a, b) => a.offset - b.offset)
+      .map(({ offset, value }) => cellOf(offset, null, value));
+    return [...records.map(([, , key, value], at) => cellOf(base + at, key, value)), ...named]
       .filter(({ offset }) => offset >= Math.max(from, log.start) && offset < to)
-      .map((cell) => ({
+      .map((cell, at, cells) => ({
         ...cell,
         who,
         transactional: fate === 'open',
         aborted: fate === 'aborted',
+        isBeforeGap: cell.offset + 1 < (cells[at + 1]?.offset ?? to),
         isSubject: isAbout(subject, partition, segment, cell),
         isQuoted: isQuotedIn(subject.saw, cell.value?.text),
       }));

@@ -114,6 +114,8 @@ export class State {
     if (entry.api === 'JoinGroup') onGroups.join.call(this, entry);
     if (entry.api === 'Fetch' && this.cast.isLiveCluster) this.followerFetch(entry);
     if (entry.api !== 'Produce') return;
+    // A fault kept this batch from the broker. If it waited, it would take the place of its transaction's marker.
+    if (entry.request?.transactional_id && entry.fault && !entry.response_time_us) return;
     const node = this.cast.nodeAt(entry);
     for (const produced of producedIn(entry)) {
       if (produced.error && !after_append.has(produced.error)) continue;

@@ -65,7 +65,7 @@ function withFolds({ start, from = start, end, cells: all = [] }, cells) {
     const next = cells[at + 1];
     const folded = cell.isMissing ? Infinity : (next?.offset ?? end) - cell.offset - 1;
     columns.push(cell);
-    if (all[all.indexOf(cell) + 1] !== next) columns.push({ offset: cell.offset + 1, folded });
+    if (cell.isBeforeGap || all[all.indexOf(cell) + 1] !== next) columns.push({ offset: cell.offset + 1, folded });
   });
   return columns;
 }

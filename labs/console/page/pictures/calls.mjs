@@ -1,5 +1,5 @@
 // Orders and their calls: which are unpaid, and whether the committed offset has passed one of them.
-import { t } from '../labels.mjs';
+import { plural, t } from '../labels.mjs';
 import { h } from '../view.mjs';
 import { classes, frameLink, ifPast, latest, past } from './scene.mjs';
 
@@ -28,16 +28,19 @@ function card(order, committed, scene) {
   const state = stateOf(order, scene);
   const calls = past(order.calls, scene);
   const label = `${order.offset}, ${order.key}, ${order.value}: ${stateNames()[state]}`;
+  // A crash may repeat calls, so only an order that the verdict names shows its value and its repeats.
+  const isNamed = scene.quoted.includes(order.value ?? '');
+  const repeats = isNamed && calls.length > 1 && `${plural('{} call', '{} calls', calls.length)} `;
   return frameLink(
     (calls.at(-1) ?? order).frame,
     scene,
     {
-      class: classes(`is-${state}`, order.offset < committed && 'committed'),
+      class: classes(`is-${state}`, order.offset < committed && 'committed', isNamed && 'quoted'),
       'aria-label': label,
       title: label,
     },
-    h('small', null, order.offset, h('b', null, calls.length > 1 && `×${calls.length} `, signs[state])),
-    h('span', null, order.key),
+    h('small', null, order.offset, h('b', null, repeats, signs[state])),
+    h('span', null, order.key, isNamed && ` · ${order.value}`),
   );
 }
 
@@ -65,6 +68,10 @@ function ordersAt({ records, commits }, heading, scene) {
   ];
 }
 
+/** @type {(signal: string) => string} */
+const momentOf = (signal) =>
+  signal === 'SIGKILL' ? t('Earlier, when the grader killed the program') : t('Earlier, at {}', signal);
+
 /** @type {(picture: Calls, scene: Scene) => unknown} */
 export function calls(picture, scene) {
   const names = stateNames();
@@ -77,10 +84,9 @@ export function calls(picture, scene) {
         h('span', null, `${sign} ${names[/** @type {keyof typeof signs} */ (state)]}`),
       ),
       h('span', { class: 'committed' }, t('below the committed offset')),
-      h('span', null, `×2 ${t('called twice')}`),
     ),
     past(picture.signals, scene).map(({ time_us: time, name }) =>
-      ordersAt(picture, t('Earlier, at {}', name), { ...scene, time }),
+      ordersAt(picture, momentOf(name), { ...scene, time }),
     ),
   ];
 }

@@ -2,7 +2,7 @@
 import { shownLanguage, t } from '../labels.mjs';
 import { hue } from '../parts/who.mjs';
 import { h } from '../view.mjs';
-import { classes, frameLink, latest, past, valueText } from './scene.mjs';
+import { classes, frameLink, isWrong, latest, past, valueText } from './scene.mjs';
 
 /**
  * @typedef {import('./scene.mjs').Scene} Scene
@@ -20,13 +20,13 @@ function titleOf({ instances }, before) {
 }
 
 /** @type {(output: Output, scene: Scene) => object} */
-function outputView({ frame, key, value, is_late }, scene) {
-  const isWrong = scene.wrong.some((record) => record.frame === frame && record.value === value);
-  const text = `${isWrong ? '✕ ' : ''}${key} ${valueText(value)}`;
+function outputView(output, scene) {
+  const { frame, key, value, is_late } = output;
+  const text = `${isWrong(output, scene) ? '✕ ' : ''}${key} ${valueText(value)}`;
   return frameLink(
     frame,
     scene,
-    { class: classes('output', isWrong && 'quoted', is_late && 'late'), title: text },
+    { class: classes('output', isWrong(output, scene) && 'quoted', is_late && 'late'), title: text },
     is_late ? t('late: {}', valueText(value)) : text,
   );
 }
@@ -48,7 +48,10 @@ function cell(phase, partition, scene) {
 /** @type {(picture: { topic: string, partitions: number, phases: Phase[] }, scene: Scene) => unknown} */
 export function owners({ topic, partitions, phases }, scene) {
   const titles = phases.map((phase, at) => h('th', { scope: 'col' }, titleOf(phase, phases[at - 1])));
-  const rows = Array.from({ length: partitions }, (_, partition) =>
+  const outputs = phases.flatMap((phase) => phase.outputs);
+  const wrong = outputs.filter((output) => isWrong(output, scene)).map(({ partition }) => partition);
+  // The partitions with a wrong output come first, because a low picture shows only its first rows.
+  const rows = [...new Set([...wrong, ...Array(partitions).keys()])].map((partition) =>
     h(
       'tr',
       null,

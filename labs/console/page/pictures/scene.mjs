@@ -39,6 +39,10 @@ const spaced = (text) => ` ${text.replace(/[\s:,]+/g, ' ').trim()} `;
  */
 export const isQuoted = (texts, { quoted }) => quoted.some((words) => spaced(texts.join(' ')).includes(spaced(words)));
 
+/** @type {(record: LogRecord, scene: Scene) => boolean} */
+export const isWrong = ({ frame, value }, { wrong }) =>
+  wrong.some((record) => record.frame === frame && record.value === value);
+
 /** @type {(value: string | null) => string} */
 export const valueText = (value) => (value === null ? '(null)' : value || '(empty)');
 

@@ -55,6 +55,7 @@ export function transactions({ items }, scene) {
         'small',
         null,
         `${total('committed')} committed · ${total('aborted', 'fenced')} aborted · ${total('open')} open`,
+        total('fault') > 0 && ' · ◆ the program crashes or is frozen',
       ),
     ),
     h(
