@@ -9,25 +9,12 @@
 // each time it finds records, so a new limit also applies to the requests that are already waiting.
 #pragma once
 
-#include <cstdint>
-#include <optional>
-#include <span>
 #include <string>
-#include <string_view>
-
-#include "protocol/result.h"
-#include "protocol/wire.h"
 
 namespace kafka {
 
 inline std::string fetch_limit_path(const std::string& faults_path) {
   return faults_path + ".limit";
 }
-
-// Returns the topic's first withheld offset, if the topic has a limit.
-std::optional<int64_t> fetch_limit(const std::string& faults_path, std::string_view topic);
-
-// Returns the batches with only their records below `limit`.
-Result<Bytes> records_below(std::span<const uint8_t> batches, int64_t limit);
 
 }  // namespace kafka

@@ -9,11 +9,11 @@
 
 #include "broker/base/env.h"
 #include "broker/core/replica/replica_selector.h"
-#include "broker/evidence/fetch_limit.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/io/descriptor_budget.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
+#include "broker/node/withheld_records.h"
 
 namespace kafka {
 

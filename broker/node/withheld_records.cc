@@ -1,7 +1,8 @@
-#include "broker/evidence/fetch_limit.h"
+#include "broker/node/withheld_records.h"
 
 #include <fstream>
 
+#include "broker/evidence/fetch_limit.h"
 #include "protocol/record_batch.h"
 
 namespace kafka {
