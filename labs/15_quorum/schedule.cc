@@ -36,7 +36,9 @@ std::vector<Step> steps_begun(const Model& model) {
   for (const auto& variables : model.run.acts) {
     Step step{static_cast<int>(steps.size()) + 1, variables.at("STEP"), variables.at("TOPIC"),
               steps.empty() ? 0 : steps.back().ended_us()};
-    if (step.began_us == INT64_MAX || act_started_us(model, step.act) == INT64_MAX) {
+    // The first step begins with the run.
+    if (!steps.empty() &&
+        (step.began_us == INT64_MAX || act_started_us(model, step.act) == INT64_MAX)) {
       break;
     }
     // A step begins with the grader's last action before its program starts. The start itself is
