@@ -39,7 +39,8 @@ std::string read(const fs::path& path) {
 }
 
 bool is_code(const std::string& line, bool& fenced) {
-  if (line.starts_with("```")) {
+  // A fence inside a list's item is indented by up to three spaces.
+  if (const size_t indent = line.find("```"); indent <= 3 && indent == line.find_first_not_of(' ')) {
     fenced = !fenced;
     return true;
   }
