@@ -226,7 +226,7 @@ Finding told_well(const Model& model, const std::string& place, std::string_view
     const Message lookup =
         looked.empty() ? Message() : msg("{} looks up {}", place, message_in_text(looked));
     const Message saw = joined({forwarded_port(model, place), line_of(told), lookup}, "; ");
-    const Message edits = missing_edits(model, place);
+    const Message edits = missing_edits(model, place).as_lesson("published-port");
     return fail_with({expected, with_compose_remarks(saw, model),
                       canonical_address(told.address).starts_with(other_host)
                           ? (edits.empty() ? advice : edits)
