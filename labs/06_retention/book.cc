@@ -124,6 +124,10 @@ Finding check(const Model& model) {
       diagnose_entry(model, one.record, finding);
     } else if (one.kind == Difference::Kind::Repeated) {
       finding.advice = msg("send one record for each customer");
+    } else if (model.sent("book").empty()) {
+      finding.advice =
+          msg("the program fetched addresses, but sent no entry. Does each record that it reads "
+              "set or remove its customer's entry in the book?");
     } else {
       finding.advice =
           msg("read addresses to its end; a gap in the offsets is not a loss. Then send each "

@@ -194,14 +194,17 @@ void diagnose_address(const Model& model, const ExpectedTopic& wanted, const Dif
       msg("only a null value is a tombstone, and deletes the key. For a customer who left, send {} "
           "as the value",
           null_value);
+  const Message wrong_value = msg("a change of address was sent with the wrong value");
   const bool is_address = record.value && record.value->contains(' ');
   if (std::ranges::any_of(model.sent("addresses"), [](const Record& sent) { return !sent.key; })) {
     finding.advice =
         msg("a compacted topic refuses records without a key: use the customer's name");
   } else if (!is_address && is_listed_with(std::nullopt)) {
+    finding.headline = wrong_value;
     finding.saw = sent_for("left");
     finding.advice = tombstone;
   } else if (!is_address && is_listed_with("")) {
+    finding.headline = wrong_value;
     finding.saw = sent_for("unknown");
     finding.advice =
         msg("for an unknown address, send an empty value. Null would delete the customer");

@@ -60,11 +60,13 @@ function settingsOf(log, scene) {
 /** @type {(log: Log, scene: Scene) => string} */
 function summaryOf(log, scene) {
   const records = past(log.records, scene);
+  const graders = records.filter(({ frame }) => scene.sender(frame)?.id === 'lab').length;
   const causes = records.flatMap(({ removed }) => ifPast(removed, scene)?.by ?? []);
   return [
     `Log start ${latest(log.bounds, scene)?.start ?? 0}`,
     `${count(records.length - causes.length, 'record')} kept`,
     ...[...new Set(causes)].map((by) => `${causes.filter((each) => each === by).length} removed by ${by}`),
+    ...(graders > 0 ? [`${graders} in gray written by the grader`] : []),
     ...(records.some(({ value }) => value === null) ? ['∅ tombstone'] : []),
     ...(log.layouts.length === 0 ? ['segments not recorded'] : []),
   ].join(' · ');
@@ -95,7 +97,8 @@ function drawing(log, today, scene) {
       const to = bases[at + 1] ?? end;
       const from = Math.max(base, start);
       const isActive = at === bases.length - 1;
-      const names = isActive ? [`segment ${base} · active`, `${base} · active`, 'active'] : [`segment ${base}`];
+      const starts = [`segment from offset ${base}`, `from offset ${base}`, `from ${base}`];
+      const names = isActive ? [...starts.map((name) => `${name} · active`), 'active'] : starts;
       return (
         (to > from || isActive) && [
           h('rect', {
