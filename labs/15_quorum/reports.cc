@@ -58,8 +58,8 @@ Failure why_no_report(const Model& model, const Step& step, const Message& expec
   const Message send = msg("send the value \"{} leader=N\" (or leader=none) to events", step.name);
   Failure failure{
       expected,
-      msg("step {}: {}", step.name,
-          msg("there is no report: no record of events begins with the name of the step")),
+      msg("situation {}: {}", step.name,
+          msg("there is no report: no record of events begins with the name of the situation")),
       send, trouble_line(model)};
   const auto other = std::ranges::find_if(
       model.records, [&](const Record& record) { return step.contains(record); });
@@ -86,7 +86,7 @@ Failure why_no_report(const Model& model, const Step& step, const Message& expec
 // Returns a failure unless the step has asked for the quorum, and has then sent its report.
 std::optional<Finding> unfinished_report(const Model& model, const Step& step) {
   const Message expected =
-      msg("in step {}, the runbook asks for the quorum (DescribeQuorum), and then sends its "
+      msg("in situation {}, the runbook asks for the quorum (DescribeQuorum), and then sends its "
           "report to the topic events",
           step.name);
   if (!step.report) {
@@ -94,17 +94,17 @@ std::optional<Finding> unfinished_report(const Model& model, const Step& step) {
   }
   if (step.report->arrived_us < step.began_us) {
     return fail_with({expected,
-                      msg("frame {}: {} was sent before its step", step.report->frame,
+                      msg("frame {}: {} was sent before its situation", step.report->frame,
                           shown(*step.report->value)),
-                      msg("in each step, send only the report of that step, once")},
+                      msg("in each situation, send only the report of that situation, once")},
                      true);
   }
   if (lookups_in(model, step).empty()) {
     return fail_with({expected,
-                      msg("step {}: {}", step.name,
+                      msg("situation {}: {}", step.name,
                           msg("frame {}: the report is {}, but nobody had asked for the quorum",
                               step.report->frame, shown(*step.report->value))),
-                      msg("in each step, ask with {}", describe_quorum), trouble_line(model)},
+                      msg("in each situation, ask with {}", describe_quorum), trouble_line(model)},
                      true);
   }
   return std::nullopt;
@@ -155,7 +155,7 @@ std::optional<Failure> false_report(const Model& model, const Step& step, const 
       is_down ? msg("if no answer names a leader, send exactly {}", shown(truth))
       : answers.empty()
           ? no_leader
-          : msg("take only the number of LeaderId from this step's answer: send exactly {}",
+          : msg("take only the number of LeaderId from this situation's answer: send exactly {}",
                 shown(truth)),
       trouble_line(model),
       {as_found(report)}};
@@ -194,8 +194,9 @@ std::optional<Finding> endless_wait(const Model& model, const Step& step) {
     const Wait& wait = waits[at];
     if (until_us - wait.request.arrived_us > request_wait_s_max * 1'000'000) {
       Finding finding = fail_with(
-          {.expected = msg("in step {}, the runbook gives up on a request after about 5 seconds",
-                           step.name),
+          {.expected =
+               msg("in situation {}, the runbook gives up on a request after about 5 seconds",
+                   step.name),
            .saw = msg("frame {}: {} s after this {}, the runbook had not gone on",
                       wait.request.frame, request_wait_s_max, wait.api),
            .advice = msg("without a majority, nobody can respond to {}. Limit the wait with {}, "
@@ -234,7 +235,8 @@ bool lacked_quorum(const Model& model, const Step& step) {
 }
 
 Finding quorum_is_asked(const Model& model) {
-  const Message expected = msg("a report in each step in which a majority of the controllers runs");
+  const Message expected =
+      msg("a report in each situation in which a majority of the controllers runs");
   if (const auto refused = refused_settings(model, expected)) {
     return *refused;
   }
@@ -259,8 +261,8 @@ Finding leader_is_named(const Model& model) {
     wanted.records.push_back({report.value});
   }
   const Finding surplus =
-      check_no_surplus(model, wanted, msg("events has one report for each step"),
-                       msg("in each step, send only the report of that step, once"));
+      check_no_surplus(model, wanted, msg("events has one report for each situation"),
+                       msg("in each situation, send only the report of that situation, once"));
   return surplus.outcome == Outcome::Fail
              ? surplus
              : pass_with(true_reports_line(), {}, reports_before_outage(model));

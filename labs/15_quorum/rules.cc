@@ -98,19 +98,18 @@ Finding majority_is_understood(const Model& model) {
                               msg("Frame {}: with two of three controllers, one got the vote of "
                                   "the other and led. With one of three, nobody led",
                                   frame),
-                              msg("a quorum of two survives no death. A leader needs the votes of "
-                                  "more than half of all voters, dead ones included")});
+                              msg("how many deaths do two voters survive? None: a leader needs the "
+                                  "votes of more than half of all voters, dead ones included")});
 }
 
 Finding producing_goes_on(const Model& model) {
   const Record report = report_in(model, two_dead);
   return hold_against(
-      model,
-      {"producing_without_quorum", "yes", report.frame,
-       msg("Frame {}: two controllers were dead, and the broker stored {} at offset {}",
-           report.frame, shown(report.value.value_or("")), report.offset),
-       msg("a producer can still write without a majority. The controllers decide which broker "
-           "leads a partition, but do not handle its records")});
+      model, {"producing_without_quorum", "yes", report.frame,
+              msg("Frame {}: two controllers were dead, and the broker stored {} at offset {}",
+                  report.frame, shown(report.value.value_or("")), report.offset),
+              msg("can a producer write without a majority? Yes: the controllers decide which "
+                  "broker leads a partition, but do not handle its records")});
 }
 
 Finding deciding_stops(const Model& model) {
@@ -120,16 +119,17 @@ Finding deciding_stops(const Model& model) {
       return change.api == kafka::ApiKey::CreateTopics && change.topic == step.topic;
     });
     if (first == model.changes.end() || !step.contains(*first)) {
-      return fail_with({msg("in each step, the runbook tries to create the topic $TOPIC"),
-                        first != model.changes.end() && first->arrived_us < step.began_us
-                            ? msg("step {}: frame {} asked to create {} before this step",
-                                  step.name, first->frame, step.topic)
-                            : msg("step {}: no request before the report tries to create {}",
-                                  step.name, step.topic),
-                        msg("create this step's $TOPIC with {} and a timeout. Send the report last",
-                            create_topic),
-                        trouble_line(model)},
-                       step.report.has_value());
+      return fail_with(
+          {msg("in each situation, the runbook tries to create the topic $TOPIC"),
+           first != model.changes.end() && first->arrived_us < step.began_us
+               ? msg("situation {}: frame {} asked to create {} before this situation", step.name,
+                     first->frame, step.topic)
+               : msg("situation {}: no request before the report tries to create {}", step.name,
+                     step.topic),
+           msg("create this situation's $TOPIC with {} and a timeout. Send the report last",
+               create_topic),
+           trouble_line(model)},
+          step.report.has_value());
     }
     without_quorum = step.name == step_names[two_dead] ? first->frame : without_quorum;
     if (model.topic(step.topic) != nullptr || lacked_quorum(model, step)) {
@@ -139,10 +139,11 @@ Finding deciding_stops(const Model& model) {
     const bool is_refused = first->error > 0 && error != kafka::ErrorCode::RequestTimedOut;
     return fail_with(
         {msg("with a majority, $TOPIC is created"),
-         is_refused ? msg("frame {}: the request to create {} got {}", first->frame, step.topic,
-                          kafka::name(error))
-                    : msg("frame {}: step {}: the request to create {} was not answered in time",
-                          first->frame, step.name, step.topic),
+         is_refused
+             ? msg("frame {}: the request to create {} got {}", first->frame, step.topic,
+                   kafka::name(error))
+             : msg("frame {}: situation {}: the request to create {} was not answered in time",
+                   first->frame, step.name, step.topic),
          !is_refused ? msg("is the timeout around the command too short?")
          : first->replication_factor > 1
              ? msg("only brokers keep replicas, and this cluster has one. Use replication factor 1")
@@ -154,19 +155,19 @@ Finding deciding_stops(const Model& model) {
       model,
       {"topics_created_without_quorum", "no", without_quorum,
        msg("Frame {}: two controllers were dead, and the topic was not created", without_quorum),
-       msg("no topic can be created without a majority, which must store each change of the "
-           "metadata log")});
+       msg("can a topic be created without a majority? No: a majority must store each change of "
+           "the metadata log")});
 }
 
 Finding isolated_leader_is_powerless(const Model& model) {
   const QuorumEpoch before = quorum_epoch_at(model, report_in(model, 0).arrived_us);
   const QuorumEpoch next = quorum_epoch_at(model, report_in(model, leader_isolated).arrived_us);
-  return hold_against(
-      model, {"isolated_leader_decides", "no", next.frame,
-              msg("Frame {}: controller {} was cut off, and controller {} led in epoch {}",
-                  next.frame, before.leader, next.leader, next.epoch),
-              msg("an isolated leader decides nothing. A decision counts once a majority of the "
-                  "controllers has it, and nobody can fetch it from that leader")});
+  return hold_against(model,
+                      {"isolated_leader_decides", "no", next.frame,
+                       msg("Frame {}: controller {} was cut off, and controller {} led in epoch {}",
+                           next.frame, before.leader, next.leader, next.epoch),
+                       msg("can an isolated leader decide anything? No: a decision counts once a "
+                           "majority has it, and nobody can fetch it from that leader")});
 }
 
 Finding nothing_else_changes(const Model& model) {
@@ -179,7 +180,7 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"15.1", msgid("the runbook asks who leads, and sends a report"),
-     msgid("the runbook did not ask and report in every step"),
+     msgid("the runbook did not ask and report in every situation"),
      msgid("When a cluster has a problem, the first question is: does the quorum have a\n"
            "leader? The controllers know the answer. The request is DescribeQuorum (API key\n"
            "55)."),
@@ -188,7 +189,7 @@ constexpr Rule lab_rules[] = {
      msgid("a report does not name the controller that led"),
      msgid("A new leader announces itself to the other controllers with BeginQuorumEpoch\n"
            "(API key 53). Only the leader answers DescribeQuorum. This rule compares each\n"
-           "report with the answers that the runbook got in that step."),
+           "report with the answers that the runbook got in that situation."),
      leader_is_named},
     {"15.3", msgid("the runbook also reports without a majority, and after it"),
      msgid("the runbook did not report the outage, or its end"),
@@ -204,7 +205,7 @@ constexpr Rule lab_rules[] = {
            "from the controllers. If a broker has no id left, as after its start, it cannot\n"
            "give one to a new idempotent producer."),
      producing_goes_on},
-    {"15.5", msgid("each step tries to create a topic, and answers.txt has a prediction"),
+    {"15.5", msgid("each situation tries to create a topic, and answers.txt has a prediction"),
      msgid("creating a topic without a majority was not tried, or not predicted"),
      msgid("A new topic, a new setting, a new partition leader, a change of the in-sync\n"
            "replicas: each is a record in the metadata log. Without a majority of the\n"

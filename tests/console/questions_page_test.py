@@ -188,7 +188,7 @@ def test_an_unreadable_prediction_opens_its_question(course, page):
 def test_a_wrong_prediction_is_explained_and_fails_no_lab(course, page):
     grade_runbook(course, page, '"yes"')
     expect(region(page, "Done")).to_contain_text("You have passed lab 15", timeout=180_000)
-    expect(region(page, "Done").locator(".correction")).to_contain_text(["an isolated leader decides nothing"])
+    expect(region(page, "Done").locator(".correction")).to_contain_text(["can an isolated leader decide anything? No"])
     picture(page, "wrong-prediction")
 
 

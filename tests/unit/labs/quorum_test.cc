@@ -77,7 +77,7 @@ TEST_F(Quorum, ATopicThatWasCreatedAheadDoesNotCount) {
   }
   const Finding finding = found_by("15.5");
   EXPECT_EQ(finding.outcome, Outcome::Fail);
-  EXPECT_NE(finding.saw.english().find("step leader_isolated"), std::string::npos)
+  EXPECT_NE(finding.saw.english().find("situation leader_isolated"), std::string::npos)
       << finding.saw.english();
 }
 
@@ -96,7 +96,8 @@ TEST_F(Quorum, AnElectionThatNobodyCausedIsNotTheFaultOfTheRunbook) {
 TEST_F(Quorum, WithoutAnElectionTheRunbookGaveUpTooEarly) {
   unanswered_step(true);
   EXPECT_EQ(found_by("15.2").outcome, Outcome::Fail);
-  EXPECT_NE(found_by("15.5").saw.english().find("step healthy: the request"), std::string::npos);
+  EXPECT_NE(found_by("15.5").saw.english().find("situation healthy: the request"),
+            std::string::npos);
 }
 
 TEST_F(Quorum, OnlyAStepThatHasBegunNeedsAReport) {
@@ -131,7 +132,7 @@ TEST_F(Quorum, AReportThatWasSentAheadDoesNotCount) {
   report(1);
   deed("cut 1");
   program(2, ProgramState::Is::Started);
-  EXPECT_TRUE(found_by("15.1").saw.english().ends_with("was sent before its step"));
+  EXPECT_TRUE(found_by("15.1").saw.english().ends_with("was sent before its situation"));
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-"""Lab 15. The runbook. The grader starts it once for each step: STEP is healthy, leader_isolated, one_dead, two_dead
-and healed. Each step has three things to do:
+"""Lab 15. The runbook. The grader starts it in five situations: STEP is healthy, leader_isolated, one_dead, two_dead
+and healed. Each time, it does three things:
   1. find out which controller leads the quorum
   2. try to create the topic $TOPIC
   3. report it: one record "$STEP leader=N" (or leader=none) to the topic events"""
