@@ -95,7 +95,9 @@ Finding busiest_is_named(const Model& model) {
   };
   if (!leads(records)) {
     return fail_with(
-        {expected, msg("frame {}: {}", reports.back().frame, shown(named)),
+        {expected,
+         msg("frame {}: the last report names {}, who has {} records. Another customer has more",
+             reports.back().frame, shown(named), records.at(named)),
          leads(megabytes)
              ? msg("lag is counted in records. The megabytes in their values do not matter")
              : count});

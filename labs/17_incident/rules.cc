@@ -102,7 +102,7 @@ Finding load_is_moderate(const Model& model) {
            ? msg("frame {}: the broker throttles the service for {} ms. The lag is {} of {}",
                  throttled->frame, throttled->throttle_ms, lag, record_count)
            : msg("the lag is {} of {} after {} fetched records", lag, record_count, read),
-       msg("open the run, and follow the service from one bill to the next. What does it ask of "
+       msg("in the code, follow the service from one bill to the next. What does it ask of "
            "the broker, and what does it need?")},
       is_throttled || read > reads_awaited * record_count);
 }
@@ -328,7 +328,7 @@ constexpr Rule lab_rules[] = {
            "rule measures the broker's part of that work. It counts the records in all Fetch\n"
            "answers, and allows 720."),
      load_is_moderate},
-    {"17.3", msgid("no member is idle"),
+    {"17.3", msgid("the group has no more members than partitions"),
      msgid("the group had more members than partitions"),
      msgid("In a group, only one member reads a partition. If there are more members than "
            "partitions,\n"
