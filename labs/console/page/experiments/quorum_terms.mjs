@@ -11,7 +11,7 @@ export const terms = () => ({
   caption: t('Three controllers with their metadata logs. Only one has the dashed record, so it is not committed.'),
   drawing: [
     { words: t('A quorum of three controllers'), marks: [1, 2] },
-    voter(1, t('leader'), log, [3, 6]),
+    voter(1, t('leader'), log, [3, 6, 7]),
     { words: `↓ ${t('copies of the records')}`, marks: [] },
     voter(2, t('follower'), log.slice(0, 2), [4, 5]),
     voter(3, t('follower'), log.slice(0, 1), [4]),
@@ -39,6 +39,12 @@ export const terms = () => ({
       t('Election and epoch'),
       t(
         'A voter that has lost the leader asks the others for their votes. With a majority, it becomes the leader. The epoch is the number of that election.',
+      ),
+    ],
+    [
+      t('Other records'),
+      t(
+        '"unfence broker 2" admits that broker to the cluster. No-ops are empty records, which the leader appends twice a second. "Routine" stands for no-ops and other minor records.',
       ),
     ],
   ],

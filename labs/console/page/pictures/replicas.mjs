@@ -14,6 +14,12 @@ const listOf = (partitions) =>
     .map(([topic, own]) => `${topic} ${own.map(({ index }) => index).join(', ')}`)
     .join(' · ');
 
+/** @type {(run: any, node: number) => string} */
+function nameOf({ cast, run }, node) {
+  if (cast.spareNodes.includes(node)) return t('broker {} (new)', node);
+  return run.acts?.[0]?.OLD_BROKER === `${node}` ? t('broker {} (old)', node) : t('broker {}', node);
+}
+
 /** @type {(run: any, state: any, node: number, time: number) => string} */
 function conditionOf(run, state, node, time) {
   if (state.down.has(node)) return t('stopped');
@@ -31,7 +37,7 @@ function brokerRow(run, state, node, partitions, time) {
   return h(
     'tr',
     null,
-    h('th', { scope: 'row' }, t('broker {}', node)),
+    h('th', { scope: 'row' }, nameOf(run, node)),
     h('td', null, conditionOf(run, state, node, time)),
     h(
       'td',

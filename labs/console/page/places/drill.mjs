@@ -142,7 +142,9 @@ export default class DrillPlace {
         null,
         drill?.ends_course
           ? t('You can solve this drill in the browser.')
-          : t("For this drill, you may need Kafka's tools in a terminal."),
+          : t(
+              "For this drill, you may need Kafka's tools in a terminal. They come with kraftlab, and the running drill's page has the commands that set them up.",
+            ),
       ),
       again && h('p', null, h('a', { href: path('drill', other) }, t('The drill {} has not been ended.', other))),
       h(

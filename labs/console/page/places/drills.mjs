@@ -8,6 +8,8 @@ import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 
 const every_ms = 2000;
+// The drills that need only what "First steps" and "Run a cluster" teach.
+const of_cluster_path = ['oslo', 'cairo', 'hanoi', 'lima', 'perth', 'quito', 'dakar'];
 
 export default class DrillsPlace {
   /** @type {import('../drills/types.mjs').List | undefined} */
@@ -76,10 +78,11 @@ export default class DrillsPlace {
   }
 }
 
-// For a learner whose path asks for a drill of their choice: the shortest one that counts.
+// For a learner whose path asks for a drill of their choice: the shortest one that suits the path.
 /** @type {(drills: import('../drills/types.mjs').Listed[]) => unknown} */
 function suggestion(drills) {
-  const [drill] = drills.filter((one) => !one.passed && !one.ends_course).toSorted((a, b) => a.minutes - b.minutes);
+  const open = drills.filter(({ passed, name }) => !passed && of_cluster_path.includes(name));
+  const [drill] = open.toSorted((a, b) => a.minutes - b.minutes);
   const words = drill && t('Take the drill {}, or choose below →', drill.name);
   return drill && h('a', { key: 'suggestion', class: 'plain strong', href: path('drill', drill.name) }, words);
 }
@@ -97,5 +100,6 @@ const item = (drill, running) =>
     h('a', { href: path('drill', drill.name) }, drill.name),
     h('span', { class: 'soft' }, effortOf(drill)),
     drill.ends_course && h('span', { class: 'tag' }, t('ends “First steps”')),
+    of_cluster_path.includes(drill.name) && h('span', { class: 'tag' }, t('suits “Run a cluster”')),
     drill.name === running && h('span', { class: 'tag' }, t('running now')),
   );

@@ -58,6 +58,9 @@ function logOf(node, picture, columns) {
   if (node.log.length === 0 && node.recorded_us === null) return h('div', { class: 'log soft' }, t('log unknown'));
   const pieces = node.log.flatMap((part) => piecesOf(part, columns));
   const places = pieces.map((part) => placeOf(part, columns));
+  if (columns.length > 0 && !places.some(Boolean) && node.log_end < picture.high_watermark) {
+    return h('div', { class: 'log soft' }, t('has not copied these records: its log ends at offset {}', node.log_end));
+  }
   // This end includes the records that were truncated.
   const end = Math.max(node.log_end, ...node.log.map(({ to }) => to));
   const hides = (/** @type {Column} */ { isGap, from }, /** @type {number} */ at) =>
