@@ -84,6 +84,13 @@ function withChanges(run, beat, frame) {
 }
 
 /**
+ * The last beat of a cluster's run lasts until the grader has stopped the nodes. Returns the beat without that part.
+ * @type {(run: any, beat: any) => any}
+ */
+const withinTask = (run, beat) =>
+  run.cast.isCluster && beat.time <= run.taskEnd ? { ...beat, settled: Math.min(beat.settled, run.taskEnd) } : beat;
+
+/**
  * Returns the beat (a moment of the replay) that decided a failure: that of the request which shows
  * it, or of a later fault that exposed it. Undefined if only the end of the run shows it, as for a
  * record that never came, or if the failure's `topic` did not exist yet.
@@ -110,13 +117,13 @@ export function decidingBeat(run, finding, topic) {
   const first = withOutcome(run, beatOf(frame), frame, records);
   const isAboutQuorum = run.controllers > 1 && !topic;
   if (!first || !(isAboutQuorum || hasTopics(run.stateAt(first.settled), topic))) return undefined;
-  const own = withChanges(run, withAbort(run, first, finding.saw), frame);
+  const own = withinTask(run, withChanges(run, withAbort(run, first, finding.saw), frame));
   const fault = Math.max(...framesIn(finding.linked.fault));
   if (fault < frame) return own;
   const hit = beatOf(fault);
   // The grader kills after the request that its fault names.
   const death = beats.slice(hit?.index, hit?.index + 3).find(deathIn);
-  return [death, hit].find((beat) => beat?.index >= own.index) ?? own;
+  return withinTask(run, [death, hit].find((beat) => beat?.index >= own.index) ?? own);
 }
 
 /** @type {(run: any, finding?: Finding) => Subject} */
