@@ -155,6 +155,20 @@ def test_a_step_that_is_not_done_says_what_it_lacks_in_the_result(course, page):
     expect(region(page, "Verdict")).to_contain_text(re.compile("Not met.*batch to batch.*So far", re.S))
 
 
+def test_a_step_of_predictions_has_its_blue_button_in_view(course, page):
+    begin(course, page, "15")
+    click_blue_button(page, "Go to step 1")
+    click_blue_button(page, "Make your prediction")
+    form = page.locator(".question", has_text="saved in answers.txt")
+    form.get_by_role("textbox").fill("0")
+    for choice in form.get_by_role("radio", name="No").all():
+        choice.click()
+    region(page, "Step").get_by_role("heading").first.scroll_into_view_if_needed()
+    expect(page.locator(BLUE_BUTTON)).to_have_text(["Go on to step 2"])
+    expect(page.locator(BLUE_BUTTON)).to_be_in_viewport(ratio=1)
+    expect(region(page, "Step")).not_to_contain_text("Click Grade")
+
+
 def test_a_stage_begins_in_the_editor(course, page):
     begin(course, page, "31")
     click_blue_button(page, "Go to step 1")
@@ -165,13 +179,15 @@ def test_a_stage_begins_in_the_editor(course, page):
 @pytest.mark.parametrize(
     "lab, run, selector, text",
     [
-        ("06", "step_1", ".of-segments svg", "segment 0"),
+        ("06", "step_1", ".of-segments svg", "segment from offset 0"),
         ("10", "step_2", ".subject", "takes 5200 ms"),
         ("11", "step_1", ".subject", "for 5 EUR"),
         ("14", "step_1", ".log-row", "clicks"),
         ("15", "step_4", ".log-row", "healthy leader="),
         ("17", "step_1", ".lag-chart", "× the topic"),
         ("25", "step_3", ".of-replicas", "stopped"),
+        ("25", "step_1", ".of-replicas th", "(new)"),
+        ("25", "step_1", ".of-replicas th", "(old)"),
         ("30", "step_2", ".of-calls .quoted", "2 calls"),
         ("31", "wrong_restores_at_the_start", ".of-owners .quoted", "✕"),
     ],

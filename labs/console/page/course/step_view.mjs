@@ -187,6 +187,7 @@ function workView(place, lab, step) {
     place.isEditing &&
       lab.runs.length === 0 &&
       step === current &&
+      step >= Math.min(graded, steps.length) &&
       !/`\S*lab grade/.test(steps[step - 1]) &&
       h(
         'p',
@@ -212,7 +213,7 @@ function workView(place, lab, step) {
         )
       : !action &&
         step < Math.min(graded, steps.length) &&
-        h('p', { key: 'on', class: 'ways' }, goOn(place, lab, step + 1)),
+        h('p', { key: 'on', class: 'ways next-action' }, goOn(place, lab, step + 1)),
   ];
 }
 

@@ -2,7 +2,7 @@
 // the latest run (?run=ID: an earlier one; ?rows=Join: only these rows), and
 // /lab/01/solutions what a pass unlocks.
 import { get, path, send } from '../api.mjs';
-import { lacksAnswer } from '../course/answers_form.mjs';
+import { answers_file, lacksAnswer } from '../course/answers_form.mjs';
 import { readArticle } from '../course/article.mjs';
 import { CoursePlace } from '../course/course_place.mjs';
 import { Editor } from '../course/editor.mjs';
@@ -149,7 +149,8 @@ export default class LabPlace extends CoursePlace {
     if (!this.takesOrders || !lab.folder || cursor.isFinished(lab) || cursor.shown(lab) !== step) return '';
     if (this.own?.running || this.result.requested) return '';
     const isGraded = step === lab.next_graded_step;
-    if (openQuestion(lab, step, 'predict') || (isGraded && this.lacksPrediction(lab))) return 'predict';
+    const needsAnswers = isGraded || lab.steps[step - 1]?.includes(answers_file);
+    if (openQuestion(lab, step, 'predict') || (needsAnswers && this.lacksPrediction(lab))) return 'predict';
     const files = this.editor?.workspace.files ?? [];
     return isGraded && this.isEditing && this.baseline.isUntried(lab, files) ? 'edit' : '';
   }
@@ -164,7 +165,8 @@ export default class LabPlace extends CoursePlace {
   /** @param {Lab} lab */
   startEditing(lab) {
     if (this.editor) this.editor.workspace.step = -1;
-    this.editor?.point(lab, undefined, false);
+    // The learner has asked for the line, so it is shown even if finding it is the step's lesson.
+    this.editor?.point({ ...lab, lesson_run: '' }, undefined, false);
     this.editor?.area?.focus();
     this.app.redraw();
   }
