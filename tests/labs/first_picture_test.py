@@ -4,6 +4,7 @@ first_picture.mjs draws the page's views in Node, so the test needs neither a br
 """
 
 import json
+import lzma
 import os
 import re
 import subprocess
@@ -25,10 +26,14 @@ TROUBLE = r"lacks|is dead|not in sync|no leader|Nobody leads|\blag [1-9]|missing
 
 
 def results_of(lab, folder):
-    """Returns what the page shows for each stored run, with the run's description."""
-    names, runs = stored_runs.names(lab), []
+    return shown_for({name: stored_runs.evidence(lab, name) for name in stored_runs.names(lab)}, folder)
+
+
+def shown_for(evidence, folder):
+    """Returns what the page shows for each named run, with the run's description."""
+    names, runs = list(evidence), []
     for name in names:
-        (folder / "evidence").write_bytes(stored_runs.evidence(lab, name))
+        (folder / "evidence").write_bytes(evidence[name])
         done = kraftlab(folder, "evidence", folder / "evidence", "--document", "--packed")
         assert done.returncode == 0, done.stderr
         (folder / name).write_text(done.stdout)
@@ -103,3 +108,16 @@ def test_the_first_picture_agrees_with_the_sentence(lab, tmp_path):
     assert passes and all(result["drawings"] for result in passes)
     found = [f"{name}: {problem}" for name, result in results.items() for problem in contradictions_in(result)]
     assert not found, "\n".join(found)
+
+
+def test_a_report_just_before_the_end_is_shown_before_the_nodes_stop(tmp_path):
+    """In this run of lab 15's starter, nothing happens between the report and the grader's stop of the nodes."""
+    evidence = lzma.decompress((ROOT / "tests/labs/report_before_shutdown.xz").read_bytes())
+    report, quorum = shown_for({"run": evidence}, tmp_path)["run"]["drawings"]
+    assert "healthy leader=1" in report["text"]
+    assert quorum["text"].startswith("Controller 1 leads in epoch 1.")
+
+
+def test_the_records_of_the_grader_are_named_below_a_log_of_segments(tmp_path):
+    drawings = shown_for({"run": stored_runs.evidence("06", "step_4")}, tmp_path)["run"]["drawings"]
+    assert any("7 in gray written by the grader" in drawing["text"] for drawing in drawings)

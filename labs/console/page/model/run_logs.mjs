@@ -84,11 +84,14 @@ function withChanges(run, beat, frame) {
 }
 
 /**
- * The last beat of a cluster's run lasts until the grader has stopped the nodes. Returns the beat without that part.
- * @type {(run: any, beat: any) => any}
+ * After the last request of a cluster's run, the next beat is the grader's stop of the nodes. Returns
+ * the end of the task instead of such a beat, if the deciding `request` belongs to the task.
+ * @type {(run: any, request: any, beat: any) => any}
  */
-const withinTask = (run, beat) =>
-  run.cast.isCluster && beat.time <= run.taskEnd ? { ...beat, settled: Math.min(beat.settled, run.taskEnd) } : beat;
+function withinTask({ cast, taskEnd }, request, beat) {
+  if (!cast.isCluster || request.time > taskEnd || beat.settled <= taskEnd) return beat;
+  return { ...(beat.time > taskEnd ? request : beat), settled: taskEnd };
+}
 
 /**
  * Returns the beat (a moment of the replay) that decided a failure: that of the request which shows
@@ -114,16 +117,17 @@ export function decidingBeat(run, finding, topic) {
     const { time_us: sent = Infinity } = run.entries.find((/** @type {any} */ entry) => entry.frame === wanted) ?? {};
     return beatOfFrame(beats, wanted) ?? beats.findLast((/** @type {any} */ { time }) => time <= sent);
   };
-  const first = withOutcome(run, beatOf(frame), frame, records);
+  const request = beatOf(frame);
+  const first = withOutcome(run, request, frame, records);
   const isAboutQuorum = run.controllers > 1 && !topic;
   if (!first || !(isAboutQuorum || hasTopics(run.stateAt(first.settled), topic))) return undefined;
-  const own = withinTask(run, withChanges(run, withAbort(run, first, finding.saw), frame));
+  const own = withinTask(run, request, withChanges(run, withAbort(run, first, finding.saw), frame));
   const fault = Math.max(...framesIn(finding.linked.fault));
   if (fault < frame) return own;
   const hit = beatOf(fault);
   // The grader kills after the request that its fault names.
   const death = beats.slice(hit?.index, hit?.index + 3).find(deathIn);
-  return withinTask(run, [death, hit].find((beat) => beat?.index >= own.index) ?? own);
+  return [death, hit].find((beat) => beat?.index >= own.index) ?? own;
 }
 
 /** @type {(run: any, finding?: Finding) => Subject} */
