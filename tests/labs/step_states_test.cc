@@ -155,6 +155,19 @@ TEST(Steps, AStepStaysOpenIfItsTextIsNotMet) {
   EXPECT_EQ(ticks_after("29", {"wrong_auto_commit"}), "+...");
 }
 
+TEST(Steps, OneAttemptTooManyFailsTheStepThatSetsTheLimit) {
+  Model model = model_of(stored_run("21", "step_3"));
+  const std::vector<StepCheck> checks = step_checks_of(*find_lab("21"));
+  const auto routed = std::ranges::find(checks, std::string("routed"), &StepCheck::id);
+  EXPECT_EQ(routed->check(model).outcome, Outcome::Pass);
+  for (Record& record : model.records) {
+    if (record.topic == "dead-letters" && record.headers.at("attempts") == "3") {
+      record.topic = "retry";
+    }
+  }
+  EXPECT_EQ(routed->check(model).outcome, Outcome::Fail);
+}
+
 TEST(Steps, AFetchOfAllRecordsDoesNotShowThatTheProgramReadThem) {
   EXPECT_EQ(checks_in("01", "mistake_polls_once", 3), "+x");
   EXPECT_EQ(checks_in("01", "mistake_polls_once_without_a_commit", 3), "+.");
