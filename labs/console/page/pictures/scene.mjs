@@ -4,7 +4,7 @@ import { h } from '../view.mjs';
 /**
  * @typedef {{ time_us: number }} Timed
  * @typedef {Timed & { frame: number, offset: number, key: string | null, value: string | null }} LogRecord
- * @typedef {{ name: string, short: string }} Actor
+ * @typedef {{ name: string, short: string, isLab?: boolean }} Actor
  *
  * @typedef {object} Scene
  * @property {number} time The time at the cursor.

@@ -60,7 +60,7 @@ function settingsOf(log, scene) {
 /** @type {(log: Log, scene: Scene) => string} */
 function summaryOf(log, scene) {
   const records = past(log.records, scene);
-  const graders = records.filter(({ frame }) => scene.sender(frame)?.id === 'lab').length;
+  const graders = records.filter(({ frame }) => scene.sender(frame)?.isLab).length;
   const causes = records.flatMap(({ removed }) => ifPast(removed, scene)?.by ?? []);
   return [
     `Log start ${latest(log.bounds, scene)?.start ?? 0}`,
