@@ -36,15 +36,16 @@ std::vector<Step> steps_begun(const Model& model) {
   for (const auto& variables : model.run.acts) {
     Step step{static_cast<int>(steps.size()) + 1, variables.at("STEP"), variables.at("TOPIC"),
               steps.empty() ? 0 : steps.back().ended_us()};
-    // The first step begins with the run.
-    if (!steps.empty() &&
-        (step.began_us == INT64_MAX || act_started_us(model, step.act) == INT64_MAX)) {
+    // The first release recorded no starts of programs.
+    const bool has_starts = !model.incarnations.empty();
+    if (step.began_us == INT64_MAX ||
+        (has_starts && act_started_us(model, step.act) == INT64_MAX)) {
       break;
     }
     // A step begins with the grader's last action before its program starts. The start itself is
     // recorded only after it has happened, so the program's first requests could precede it.
     for (const Deed& deed : model.deeds) {
-      if (deed.time_us < act_started_us(model, step.act)) {
+      if (has_starts && deed.time_us < act_started_us(model, step.act)) {
         step.began_us = deed.time_us;
       }
     }
