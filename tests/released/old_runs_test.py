@@ -16,8 +16,8 @@ FIRST_RELEASE, SECOND_RELEASE = "fa72465", "fa9b8ab"  # their evidence names no 
 NO_VERDICT = "an earlier version of the lab recorded this run, and stored no verdict with it"
 # The changed labs of those two releases whose reference meets today's rules.
 STILL_RIGHT = {
-    FIRST_RELEASE: {"04", "07", "08", "09", "11", "13"},
-    SECOND_RELEASE: {"02", "04", "07", "08", "09", "13", "19"},
+    FIRST_RELEASE: {"04", "07", "08", "09", "11", "13", "14", "15"},
+    SECOND_RELEASE: {"02", "04", "07", "08", "09", "13", "14", "15", "19"},
 }
 
 
@@ -129,7 +129,8 @@ def test_a_class_keeps_its_outcomes_and_has_no_forger(release):
 @pytest.mark.parametrize("commit", STILL_RIGHT)
 def test_a_failed_run_without_an_outcome_does_not_pass_when_it_is_handed_in_alone(commit, unpack):
     release = unpack(commit)
-    failed = [run for run, then in release.verdicts.items() if then["outcome"] == "FAIL"]
+    # Rule 15.3 of those releases failed a wrong prediction, which fails no lab today.
+    failed = [run for run, then in release.verdicts.items() if then["outcome"] == "FAIL" and then["rule"] != "15.3"]
     folder, table = release.folder / "failed", release.folder / "failed.csv"
     folder.mkdir()
     for run in failed:
