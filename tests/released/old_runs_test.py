@@ -129,15 +129,17 @@ def test_a_class_keeps_its_outcomes_and_has_no_forger(release):
 @pytest.mark.parametrize("commit", STILL_RIGHT)
 def test_a_failed_run_without_an_outcome_does_not_pass_when_it_is_handed_in_alone(commit, unpack):
     release = unpack(commit)
-    # Rule 15.3 of those releases failed a wrong prediction, which fails no lab today.
-    failed = [run for run, then in release.verdicts.items() if then["outcome"] == "FAIL" and then["rule"] != "15.3"]
+    failed = [run for run, then in release.verdicts.items() if then["outcome"] == "FAIL"]
     folder, table = release.folder / "failed", release.folder / "failed.csv"
     folder.mkdir()
     for run in failed:
         shutil.copy(release.evidence(run), folder / f"{run}.evidence")
     release.checkout.lab("verify", folder, "--csv", table)
-    verdicts = [row["verdict"] for row in csv.DictReader(table.read_text().splitlines())]
-    assert len(verdicts) == len(failed) >= 13 and set(verdicts) == {"FAIL", "INCONCLUSIVE"}
+    verdicts = {row["lab"]: row["verdict"] for row in csv.DictReader(table.read_text().splitlines())}
+    assert len(verdicts) == len(failed) >= 13
+    # Lab 15's run failed only for a wrong prediction, which fails no lab today.
+    assert release.verdicts[failed_run_of(release, "15")]["rule"] == "15.3" and verdicts.pop("15") == "PASS"
+    assert set(verdicts.values()) == {"FAIL", "INCONCLUSIVE"}
 
 
 def failed_run_of(release, lab):
