@@ -169,6 +169,18 @@ def test_a_step_of_predictions_has_its_blue_button_in_view(course, page):
     expect(region(page, "Step")).not_to_contain_text("Click Grade")
 
 
+def test_the_blue_button_opens_the_line_of_a_step_whose_advice_is_folded(course, page):
+    begin(course, page, "03")
+    click_blue_button(page, "Go to step 1")
+    answer_open_questions(page)
+    click_blue_button(page, "Grade")
+    expect(region(page, "Picture of the run")).to_be_visible(**GRADED)
+    answer_open_questions(page)
+    click_blue_button(page, "Go on to step 2")
+    click_blue_button(page, "Go to the editor")
+    expect(page.locator(".CodeMirror-code > div:has(.todo-line)")).to_contain_text("TODO 2")
+
+
 def test_a_stage_begins_in_the_editor(course, page):
     begin(course, page, "31")
     click_blue_button(page, "Go to step 1")
