@@ -183,8 +183,10 @@ def test_the_console_of_a_secured_broker_starts_and_shows_a_drill(learner: OnCal
 
 
 def test_a_passed_drill_does_not_count_as_a_lab(learner: OnCall) -> None:
-    def outputs() -> list[str]:
-        return [learner.lab(*words).stdout for words in (["export", "--format", "csv"], ["list", "--json"])]
+    def outputs() -> list[object]:
+        listed = json.loads(learner.lab("list", "--json").stdout)
+        del listed["paths"]  # A drill of the learner's choice is a step of "Run a cluster".
+        return [learner.lab("export", "--format", "csv").stdout, listed]
 
     learner.lab.state.mkdir()
     before = outputs()
