@@ -100,6 +100,5 @@ const item = (drill, running) =>
     h('a', { href: path('drill', drill.name) }, drill.name),
     h('span', { class: 'soft' }, effortOf(drill)),
     drill.ends_course && h('span', { class: 'tag' }, t('ends “First steps”')),
-    of_cluster_path.includes(drill.name) && h('span', { class: 'tag' }, t('suits “Run a cluster”')),
     drill.name === running && h('span', { class: 'tag' }, t('running now')),
   );
