@@ -72,7 +72,8 @@ def test_the_blue_button_leads_to_the_editor_and_to_a_prediction_before_it_grade
 
     replace_in_editor(page, "main.py", "def create_topic():", "def create_topic():  # mine")
     click_blue_button(page, "Grade")
-    expect(step.locator(".not-met")).to_be_visible(**GRADED)
+    expect(region(page, "Verdict")).to_contain_text("Failed", **GRADED)
+    expect(step.locator(".not-met")).to_be_visible()
     do_step(page, FIRST, 1)
     click_blue_button(page, "Grade")
     click_blue_button(page, "Go on to step 2")

@@ -99,7 +99,7 @@ export default class LabPlace extends CoursePlace {
     this.hints = lab.hints.map((hint) => readArticle(hint, origin).body);
     sessionStorage.setItem('lab', lab.id);
     if (lab.folder && this.takesOrders) {
-      const isInUse = () => Boolean(this.own?.running || this.own?.watching);
+      const isInUse = () => Boolean(this.result.requested || this.own?.running || this.own?.watching);
       this.editor ??= new Editor(this.app, lab.id, () => this.grade(), isInUse);
       await this.editor.ready;
     }
