@@ -1,5 +1,5 @@
 // The table of Kafka's APIs: key, name, the versions that protocol/api/ describes, the first
-// flexible version (compact lengths, tagged fields), and the versions that Apache Kafka 4.3 offers
+// flexible version (compact lengths, tagged fields), and the versions that Apache Kafka 4.4 offers
 // on a broker's and on a controller's listener.
 //
 // Offered and described versions may differ. Produce is offered from 0, because librdkafka asks for
@@ -104,6 +104,8 @@ enum class ApiKey : int16_t {
   DescribeShareGroupOffsets = 90,
   AlterShareGroupOffsets = 91,
   DeleteShareGroupOffsets = 92,
+  StreamsGroupTopologyDescriptionUpdate = 93,
+  UnregisterController = 94,
 };
 
 // A range of versions, both ends included. Empty when min > max.
@@ -136,7 +138,7 @@ inline constexpr VersionRange none{};
 inline constexpr int16_t never = INT16_MAX;
 
 //   key, name, described, flexible since, offered on a broker, offered on a controller
-inline constexpr std::array<ApiInfo, 89> api_table{{
+inline constexpr std::array<ApiInfo, 91> api_table{{
     {Produce, "Produce", {3, 13}, 9, {0, 13}, none},
     {Fetch, "Fetch", {4, 18}, 12, {4, 18}, {4, 18}},
     {ListOffsets, "ListOffsets", {1, 11}, 6, {1, 11}, none},
@@ -151,7 +153,7 @@ inline constexpr std::array<ApiInfo, 89> api_table{{
     {DescribeGroups, "DescribeGroups", {0, 6}, 5, {0, 6}, none},
     {ListGroups, "ListGroups", {0, 5}, 3, {0, 5}, none},
     {SaslHandshake, "SaslHandshake", {0, 1}, never, {0, 1}, {0, 1}},
-    {ApiVersions, "ApiVersions", {0, 4}, 3, {0, 4}, {0, 4}},
+    {ApiVersions, "ApiVersions", {0, 5}, 3, {0, 5}, {0, 5}},
     {CreateTopics, "CreateTopics", {2, 7}, 5, {2, 7}, {2, 7}},
     {DeleteTopics, "DeleteTopics", {1, 6}, 4, {1, 6}, {1, 6}},
     {DeleteRecords, "DeleteRecords", {0, 2}, 2, {0, 2}, none},
@@ -161,7 +163,7 @@ inline constexpr std::array<ApiInfo, 89> api_table{{
     {AddOffsetsToTxn, "AddOffsetsToTxn", {0, 4}, 3, {0, 4}, none},
     {EndTxn, "EndTxn", {0, 5}, 3, {0, 5}, none},
     {WriteTxnMarkers, "WriteTxnMarkers", {1, 2}, 1, {1, 2}, none},
-    {TxnOffsetCommit, "TxnOffsetCommit", {0, 5}, 3, {0, 5}, none},
+    {TxnOffsetCommit, "TxnOffsetCommit", {0, 6}, 3, {0, 6}, none},
     {DescribeAcls, "DescribeAcls", {1, 3}, 2, {1, 3}, {1, 3}},
     {CreateAcls, "CreateAcls", {1, 3}, 2, {1, 3}, {1, 3}},
     {DeleteAcls, "DeleteAcls", {1, 3}, 2, {1, 3}, {1, 3}},
@@ -175,7 +177,7 @@ inline constexpr std::array<ApiInfo, 89> api_table{{
     {RenewDelegationToken, "RenewDelegationToken", {1, 2}, 2, {1, 2}, {1, 2}},
     {ExpireDelegationToken, "ExpireDelegationToken", {1, 2}, 2, {1, 2}, {1, 2}},
     {DescribeDelegationToken, "DescribeDelegationToken", {1, 3}, 2, {1, 3}, {1, 3}},
-    {DeleteGroups, "DeleteGroups", {0, 2}, 2, {0, 2}, none},
+    {DeleteGroups, "DeleteGroups", {0, 3}, 2, {0, 3}, none},
     {ElectLeaders, "ElectLeaders", {0, 2}, 2, {0, 2}, {0, 2}},
     {IncrementalAlterConfigs, "IncrementalAlterConfigs", {0, 1}, 1, {0, 1}, {0, 1}},
     {AlterPartitionReassignments, "AlterPartitionReassignments", {0, 1}, 0, {0, 1}, {0, 1}},
@@ -221,11 +223,18 @@ inline constexpr std::array<ApiInfo, 89> api_table{{
     {WriteShareGroupState, "WriteShareGroupState", {0, 1}, 0, {0, 1}, none},
     {DeleteShareGroupState, "DeleteShareGroupState", {0, 0}, 0, {0, 0}, none},
     {ReadShareGroupStateSummary, "ReadShareGroupStateSummary", {0, 1}, 0, {0, 1}, none},
-    {StreamsGroupHeartbeat, "StreamsGroupHeartbeat", {0, 0}, 0, {0, 0}, none},
-    {StreamsGroupDescribe, "StreamsGroupDescribe", {0, 0}, 0, {0, 0}, none},
+    {StreamsGroupHeartbeat, "StreamsGroupHeartbeat", {0, 1}, 0, {0, 1}, none},
+    {StreamsGroupDescribe, "StreamsGroupDescribe", {0, 1}, 0, {0, 1}, none},
     {DescribeShareGroupOffsets, "DescribeShareGroupOffsets", {0, 1}, 0, {0, 1}, none},
     {AlterShareGroupOffsets, "AlterShareGroupOffsets", {0, 0}, 0, {0, 0}, none},
     {DeleteShareGroupOffsets, "DeleteShareGroupOffsets", {0, 0}, 0, {0, 0}, none},
+    {StreamsGroupTopologyDescriptionUpdate,
+     "StreamsGroupTopologyDescriptionUpdate",
+     {0, 0},
+     0,
+     {0, 0},
+     none},
+    {UnregisterController, "UnregisterController", {0, 0}, 0, {0, 0}, {0, 0}},
 }};
 
 inline constexpr int api_key_max = static_cast<int>(api_table.back().key);

@@ -24,16 +24,18 @@
 
 namespace kafka {
 
-using MetadataRecord = std::variant<
-    RegisterBrokerRecord, UnregisterBrokerRecord, TopicRecord, PartitionRecord, ConfigRecord,
-    PartitionChangeRecord, FenceBrokerRecord, UnfenceBrokerRecord, RemoveTopicRecord,
-    DelegationTokenRecord, UserScramCredentialRecord, FeatureLevelRecord, ClientQuotaRecord,
-    ProducerIdsRecord, BrokerRegistrationChangeRecord, AccessControlEntryRecord,
-    RemoveAccessControlEntryRecord, NoOpRecord, ZkMigrationStateRecord,
-    RemoveUserScramCredentialRecord, BeginTransactionRecord, EndTransactionRecord,
-    AbortTransactionRecord, RemoveDelegationTokenRecord, RegisterControllerRecord, ClearElrRecord>;
+using MetadataRecord =
+    std::variant<RegisterBrokerRecord, UnregisterBrokerRecord, TopicRecord, PartitionRecord,
+                 ConfigRecord, PartitionChangeRecord, FenceBrokerRecord, UnfenceBrokerRecord,
+                 RemoveTopicRecord, DelegationTokenRecord, UserScramCredentialRecord,
+                 FeatureLevelRecord, ClientQuotaRecord, ProducerIdsRecord,
+                 BrokerRegistrationChangeRecord, AccessControlEntryRecord,
+                 RemoveAccessControlEntryRecord, NoOpRecord, ZkMigrationStateRecord,
+                 RemoveUserScramCredentialRecord, BeginTransactionRecord, EndTransactionRecord,
+                 AbortTransactionRecord, RemoveDelegationTokenRecord, RegisterControllerRecord,
+                 ClearElrRecord, UnregisterControllerRecord>;
 
-// The version that Kafka 4.3 writes at metadata.version 30: the newest one. Exception:
+// The version that Kafka 4.4 writes at metadata.version 33: the newest one. Exception:
 // BrokerRegistrationChangeRecord uses the lowest version that has all fields it needs.
 [[nodiscard]] int16_t written_version(const MetadataRecord& record);
 

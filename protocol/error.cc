@@ -18,7 +18,7 @@ constexpr bool retry = true;
 constexpr bool final = false;
 
 // In the order of the codes, from -1 on without a gap.
-constexpr std::array<ErrorRow, 135> rows{{
+constexpr std::array<ErrorRow, 138> rows{{
     {UnknownServerError, "UNKNOWN_SERVER_ERROR", final, "The server hit an unexpected error."},
     {None, "NONE", final, ""},
     {OffsetOutOfRange, "OFFSET_OUT_OF_RANGE", final, "The offset is outside the log."},
@@ -67,10 +67,8 @@ constexpr std::array<ErrorRow, 135> rows{{
     {RebalanceInProgress, "REBALANCE_IN_PROGRESS", final, "The group is rebalancing: join again."},
     {InvalidCommitOffsetSize, "INVALID_COMMIT_OFFSET_SIZE", final,
      "The offset commit is too large."},
-    {TopicAuthorizationFailed, "TOPIC_AUTHORIZATION_FAILED", final,
-     "Topic authorization failed."},
-    {GroupAuthorizationFailed, "GROUP_AUTHORIZATION_FAILED", final,
-     "Group authorization failed."},
+    {TopicAuthorizationFailed, "TOPIC_AUTHORIZATION_FAILED", final, "Topic authorization failed."},
+    {GroupAuthorizationFailed, "GROUP_AUTHORIZATION_FAILED", final, "Group authorization failed."},
     {ClusterAuthorizationFailed, "CLUSTER_AUTHORIZATION_FAILED", final,
      "Cluster authorization failed."},
     {InvalidTimestamp, "INVALID_TIMESTAMP", final,
@@ -162,7 +160,8 @@ constexpr std::array<ErrorRow, 135> rows{{
      "Another member with the same instance id has taken over."},
     {EligibleLeadersNotAvailable, "ELIGIBLE_LEADERS_NOT_AVAILABLE", retry,
      "Eligible topic partition leaders are not available."},
-    {ElectionNotNeeded, "ELECTION_NOT_NEEDED", retry, "Leader election not needed for topic partition."},
+    {ElectionNotNeeded, "ELECTION_NOT_NEEDED", retry,
+     "Leader election not needed for topic partition."},
     {NoReassignmentInProgress, "NO_REASSIGNMENT_IN_PROGRESS", final,
      "No reassignment is in progress."},
     {GroupSubscribedToTopic, "GROUP_SUBSCRIBED_TO_TOPIC", final,
@@ -230,7 +229,7 @@ constexpr std::array<ErrorRow, 135> rows{{
     {InvalidShareSessionEpoch, "INVALID_SHARE_SESSION_EPOCH", retry,
      "The epoch of the share session is not the expected one."},
     {FencedStateEpoch, "FENCED_STATE_EPOCH", final,
-     "The state epoch of the share partition is older than the current one."},
+     "The state epoch is older than the current one."},
     {InvalidVoterKey, "INVALID_VOTER_KEY", final,
      "The voter's id and directory id do not name the receiver."},
     {DuplicateVoter, "DUPLICATE_VOTER", final, "The voter is already part of the set."},
@@ -247,6 +246,11 @@ constexpr std::array<ErrorRow, 135> rows{{
      "The topology epoch is older than the current one."},
     {ShareSessionLimitReached, "SHARE_SESSION_LIMIT_REACHED", retry,
      "The broker cannot hold more share sessions."},
+    {GroupDeletionFailed, "GROUP_DELETION_FAILED", final, "The group could not be deleted."},
+    {StreamsTopologyDescriptionUpdateFailed, "STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED", final,
+     "The broker could not store the description of the topology."},
+    {ControllerIdNotRegistered, "CONTROLLER_ID_NOT_REGISTERED", final,
+     "No controller with this id is registered."},
 }};
 
 constexpr bool in_order() {

@@ -142,6 +142,9 @@ enum class ErrorCode : int16_t {
   StreamsInvalidTopologyEpoch = 131,
   StreamsTopologyFenced = 132,
   ShareSessionLimitReached = 133,
+  GroupDeletionFailed = 134,
+  StreamsTopologyDescriptionUpdateFailed = 135,
+  ControllerIdNotRegistered = 136,
 };
 
 // Kafka's spelling, "OFFSET_OUT_OF_RANGE";

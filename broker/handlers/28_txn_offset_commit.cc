@@ -28,7 +28,7 @@ constexpr int16_t adds_offsets_since = 5;
 OffsetCommitRequest as_offset_commit(TxnOffsetCommitRequest message) {
   OffsetCommitRequest request;
   request.group_id = std::move(message.group_id);
-  request.generation_id_or_member_epoch = message.generation_id;
+  request.generation_id_or_member_epoch = message.generation_id_or_member_epoch;
   request.member_id = std::move(message.member_id);
   request.group_instance_id = std::move(message.group_instance_id);
   for (auto& topic : message.topics) {

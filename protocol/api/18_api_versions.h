@@ -3,9 +3,11 @@
 //   v1: throttle time
 //   v3: name and version of the client (KIP-511); features as tags (KIP-584)
 //   v4: a feature's minimum may be 0 (KIP-1022)
+//   v5: the cluster and node that the client expects; REBOOTSTRAP_REQUIRED (KIP-1242)
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,23 +19,27 @@ namespace kafka {
 struct ApiVersionsRequest {
   static constexpr ApiKey key = ApiKey::ApiVersions;
   static constexpr int16_t min_version = 0;
-  static constexpr int16_t max_version = 4;
+  static constexpr int16_t max_version = 5;
   static constexpr int16_t flexible_since = 3;
 
   std::string client_software_name;
   std::string client_software_version;
+  std::optional<std::string> cluster_id;
+  int32_t node_id = -1;
 
   bool operator==(const ApiVersionsRequest&) const = default;
   static constexpr void wire(auto& m, auto& w) {
     w("client_software_name", m.client_software_name, since(3), ignorable);
     w("client_software_version", m.client_software_version, since(3), ignorable);
+    w("cluster_id", m.cluster_id, since(5), nullable(5), ignorable);
+    w("node_id", m.node_id, since(5), ignorable);
   }
 };
 
 struct ApiVersionsResponse {
   static constexpr ApiKey key = ApiKey::ApiVersions;
   static constexpr int16_t min_version = 0;
-  static constexpr int16_t max_version = 4;
+  static constexpr int16_t max_version = 5;
   static constexpr int16_t flexible_since = 3;
 
   struct ApiVersion {

@@ -3,6 +3,7 @@
 //   v3: member and generation are checked (KIP-447)
 //   v4: TRANSACTION_ABORTABLE (KIP-890)
 //   v5: also joins the transaction, no AddOffsetsToTxn before it (KIP-890)
+//   v6: topic ids instead of names; GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319)
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,7 @@ namespace kafka {
 struct TxnOffsetCommitRequest {
   static constexpr ApiKey key = ApiKey::TxnOffsetCommit;
   static constexpr int16_t min_version = 0;
-  static constexpr int16_t max_version = 5;
+  static constexpr int16_t max_version = 6;
   static constexpr int16_t flexible_since = 3;
 
   struct TxnOffsetCommitRequestPartition {
@@ -38,11 +39,13 @@ struct TxnOffsetCommitRequest {
 
   struct TxnOffsetCommitRequestTopic {
     std::string name;
+    Uuid topic_id;
     std::vector<TxnOffsetCommitRequestPartition> partitions;
 
     bool operator==(const TxnOffsetCommitRequestTopic&) const = default;
     static constexpr void wire(auto& m, auto& w) {
-      w("name", m.name);
+      w("name", m.name, until(5), ignorable);
+      w("topic_id", m.topic_id, since(6), ignorable);
       w("partitions", m.partitions);
     }
   };
@@ -51,7 +54,7 @@ struct TxnOffsetCommitRequest {
   std::string group_id;
   int64_t producer_id = 0;
   int16_t producer_epoch = 0;
-  int32_t generation_id = -1;
+  int32_t generation_id_or_member_epoch = -1;
   std::string member_id;
   std::optional<std::string> group_instance_id;
   std::vector<TxnOffsetCommitRequestTopic> topics;
@@ -62,7 +65,7 @@ struct TxnOffsetCommitRequest {
     w("group_id", m.group_id);
     w("producer_id", m.producer_id);
     w("producer_epoch", m.producer_epoch);
-    w("generation_id", m.generation_id, since(3));
+    w("generation_id_or_member_epoch", m.generation_id_or_member_epoch, since(3));
     w("member_id", m.member_id, since(3));
     w("group_instance_id", m.group_instance_id, since(3), nullable(3));
     w("topics", m.topics);
@@ -72,7 +75,7 @@ struct TxnOffsetCommitRequest {
 struct TxnOffsetCommitResponse {
   static constexpr ApiKey key = ApiKey::TxnOffsetCommit;
   static constexpr int16_t min_version = 0;
-  static constexpr int16_t max_version = 5;
+  static constexpr int16_t max_version = 6;
   static constexpr int16_t flexible_since = 3;
 
   struct TxnOffsetCommitResponsePartition {
@@ -88,11 +91,13 @@ struct TxnOffsetCommitResponse {
 
   struct TxnOffsetCommitResponseTopic {
     std::string name;
+    Uuid topic_id;
     std::vector<TxnOffsetCommitResponsePartition> partitions;
 
     bool operator==(const TxnOffsetCommitResponseTopic&) const = default;
     static constexpr void wire(auto& m, auto& w) {
-      w("name", m.name);
+      w("name", m.name, until(5), ignorable);
+      w("topic_id", m.topic_id, since(6), ignorable);
       w("partitions", m.partitions);
     }
   };

@@ -1,5 +1,7 @@
 // StreamsGroupHeartbeat: everything a member of a streams group says:
 // topology, tasks, offsets (KIP-1071).
+//   v1: a 64-bit recovery lag; the status MISSING_CLIENT_TAGS; the broker may ask for the
+//       topology's description (KIP-1331)
 #pragma once
 
 #include <cstdint>
@@ -15,7 +17,7 @@ namespace kafka {
 struct StreamsGroupHeartbeatRequest {
   static constexpr ApiKey key = ApiKey::StreamsGroupHeartbeat;
   static constexpr int16_t min_version = 0;
-  static constexpr int16_t max_version = 0;
+  static constexpr int16_t max_version = 1;
   static constexpr int16_t flexible_since = 0;
 
   struct KeyValue {
@@ -167,7 +169,7 @@ struct StreamsGroupHeartbeatRequest {
 struct StreamsGroupHeartbeatResponse {
   static constexpr ApiKey key = ApiKey::StreamsGroupHeartbeat;
   static constexpr int16_t min_version = 0;
-  static constexpr int16_t max_version = 0;
+  static constexpr int16_t max_version = 1;
   static constexpr int16_t flexible_since = 0;
 
   struct Status {
@@ -233,12 +235,14 @@ struct StreamsGroupHeartbeatResponse {
   std::string member_id;
   int32_t member_epoch = 0;
   int32_t heartbeat_interval_ms = 0;
-  int32_t acceptable_recovery_lag = 0;
+  int32_t acceptable_recovery_lag_legacy = 0;
   int32_t task_offset_interval_ms = 0;
+  int64_t acceptable_recovery_lag = -1;
   std::optional<std::vector<Status>> status{std::in_place};
   std::optional<std::vector<TaskIds>> active_tasks;
   std::optional<std::vector<TaskIds>> standby_tasks;
   std::optional<std::vector<TaskIds>> warmup_tasks;
+  bool topology_description_required = false;
   int32_t endpoint_information_epoch = 0;
   std::optional<std::vector<EndpointToPartitions>> partitions_by_user_endpoint;
 
@@ -250,12 +254,14 @@ struct StreamsGroupHeartbeatResponse {
     w("member_id", m.member_id);
     w("member_epoch", m.member_epoch);
     w("heartbeat_interval_ms", m.heartbeat_interval_ms);
-    w("acceptable_recovery_lag", m.acceptable_recovery_lag);
+    w("acceptable_recovery_lag_legacy", m.acceptable_recovery_lag_legacy, until(0));
     w("task_offset_interval_ms", m.task_offset_interval_ms);
+    w("acceptable_recovery_lag", m.acceptable_recovery_lag, since(1), ignorable);
     w("status", m.status, nullable(0));
     w("active_tasks", m.active_tasks, nullable(0));
     w("standby_tasks", m.standby_tasks, nullable(0));
     w("warmup_tasks", m.warmup_tasks, nullable(0));
+    w("topology_description_required", m.topology_description_required, since(1));
     w("endpoint_information_epoch", m.endpoint_information_epoch);
     w("partitions_by_user_endpoint", m.partitions_by_user_endpoint, nullable(0));
   }

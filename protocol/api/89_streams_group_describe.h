@@ -1,4 +1,5 @@
 // StreamsGroupDescribe: state, topology, members and tasks of streams groups (KIP-1071).
+//   v1: the topology's description and its status (KIP-1331); the assignor's name (KIP-1357)
 #pragma once
 
 #include <cstdint>
@@ -14,23 +15,25 @@ namespace kafka {
 struct StreamsGroupDescribeRequest {
   static constexpr ApiKey key = ApiKey::StreamsGroupDescribe;
   static constexpr int16_t min_version = 0;
-  static constexpr int16_t max_version = 0;
+  static constexpr int16_t max_version = 1;
   static constexpr int16_t flexible_since = 0;
 
   std::vector<std::string> group_ids;
   bool include_authorized_operations = false;
+  bool include_topology_description = false;
 
   bool operator==(const StreamsGroupDescribeRequest&) const = default;
   static constexpr void wire(auto& m, auto& w) {
     w("group_ids", m.group_ids);
     w("include_authorized_operations", m.include_authorized_operations);
+    w("include_topology_description", m.include_topology_description, since(1));
   }
 };
 
 struct StreamsGroupDescribeResponse {
   static constexpr ApiKey key = ApiKey::StreamsGroupDescribe;
   static constexpr int16_t min_version = 0;
-  static constexpr int16_t max_version = 0;
+  static constexpr int16_t max_version = 1;
   static constexpr int16_t flexible_since = 0;
 
   struct KeyValue {
@@ -172,6 +175,58 @@ struct StreamsGroupDescribeResponse {
     }
   };
 
+  struct TopologyDescriptionNode {
+    std::string name;
+    int8_t node_type = 0;
+    std::vector<std::string> source_topics;
+    std::optional<std::string> sink_topic;
+    std::vector<std::string> stores;
+    std::vector<std::string> successors;
+
+    bool operator==(const TopologyDescriptionNode&) const = default;
+    static constexpr void wire(auto& m, auto& w) {
+      w("name", m.name, since(1));
+      w("node_type", m.node_type, since(1));
+      w("source_topics", m.source_topics, since(1));
+      w("sink_topic", m.sink_topic, since(1), nullable(1));
+      w("stores", m.stores, since(1));
+      w("successors", m.successors, since(1));
+    }
+  };
+
+  struct TopologyDescriptionSubtopology {
+    std::string subtopology_id;
+    std::vector<TopologyDescriptionNode> nodes;
+
+    bool operator==(const TopologyDescriptionSubtopology&) const = default;
+    static constexpr void wire(auto& m, auto& w) {
+      w("subtopology_id", m.subtopology_id, since(1));
+      w("nodes", m.nodes, since(1));
+    }
+  };
+
+  struct TopologyDescriptionGlobalStore {
+    TopologyDescriptionNode source;
+    TopologyDescriptionNode processor;
+
+    bool operator==(const TopologyDescriptionGlobalStore&) const = default;
+    static constexpr void wire(auto& m, auto& w) {
+      w("source", m.source, since(1));
+      w("processor", m.processor, since(1));
+    }
+  };
+
+  struct TopologyDescription {
+    std::vector<TopologyDescriptionSubtopology> subtopologies;
+    std::vector<TopologyDescriptionGlobalStore> global_stores;
+
+    bool operator==(const TopologyDescription&) const = default;
+    static constexpr void wire(auto& m, auto& w) {
+      w("subtopologies", m.subtopologies, since(1));
+      w("global_stores", m.global_stores, since(1));
+    }
+  };
+
   struct DescribedGroup {
     int16_t error_code = 0;
     std::optional<std::string> error_message;
@@ -182,6 +237,9 @@ struct StreamsGroupDescribeResponse {
     std::optional<Topology> topology;
     std::vector<Member> members;
     int32_t authorized_operations = INT32_MIN;
+    std::optional<TopologyDescription> topology_description;
+    int8_t topology_description_status = 0;  // 0 not requested, 1 not stored, 2 error, 3 available
+    std::optional<std::string> assignor_name;
 
     bool operator==(const DescribedGroup&) const = default;
     static constexpr void wire(auto& m, auto& w) {
@@ -194,6 +252,9 @@ struct StreamsGroupDescribeResponse {
       w("topology", m.topology, nullable(0));
       w("members", m.members);
       w("authorized_operations", m.authorized_operations);
+      w("topology_description", m.topology_description, since(1), nullable(1));
+      w("topology_description_status", m.topology_description_status, since(1));
+      w("assignor_name", m.assignor_name, since(1), nullable(1), ignorable);
     }
   };
 

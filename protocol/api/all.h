@@ -91,6 +91,8 @@
 #include "protocol/api/90_describe_share_group_offsets.h"
 #include "protocol/api/91_alter_share_group_offsets.h"
 #include "protocol/api/92_delete_share_group_offsets.h"
+#include "protocol/api/93_streams_group_topology_description_update.h"
+#include "protocol/api/94_unregister_controller.h"
 
 namespace kafka {
 
@@ -192,6 +194,9 @@ constexpr void for_each_api(Function fn) {
   fn(Api<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>{});
   fn(Api<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>{});
   fn(Api<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>{});
+  fn(Api<StreamsGroupTopologyDescriptionUpdateRequest,
+         StreamsGroupTopologyDescriptionUpdateResponse>{});
+  fn(Api<UnregisterControllerRequest, UnregisterControllerResponse>{});
 }
 
 }  // namespace kafka

@@ -203,4 +203,17 @@ struct RegisterControllerRecord {
   }
 };
 
+// A controller's registration was removed (KIP-1312).
+struct UnregisterControllerRecord {
+  static constexpr int16_t record_type = 29;
+  static constexpr int16_t min_version = 0;
+  static constexpr int16_t max_version = 0;
+  static constexpr int16_t flexible_since = 0;
+
+  int32_t controller_id = 0;
+
+  bool operator==(const UnregisterControllerRecord&) const = default;
+  static constexpr void wire(auto& m, auto& w) { w("controller_id", m.controller_id); }
+};
+
 }  // namespace kafka

@@ -44,6 +44,8 @@ struct StreamsGroupMetadataValue {
   int64_t metadata_hash = 0;
   int32_t validated_topology_epoch = -1;
   std::optional<std::vector<LastAssignmentConfig>> last_assignment_configs{std::in_place};
+  int32_t stored_description_topology_epoch = -1;
+  int32_t failed_description_topology_epoch = -1;
 
   bool operator==(const StreamsGroupMetadataValue&) const = default;
   static constexpr void wire(auto& m, auto& w) {
@@ -52,6 +54,8 @@ struct StreamsGroupMetadataValue {
     w.tagged(0, "validated_topology_epoch", m.validated_topology_epoch, -1);
     w.tagged(1, "last_assignment_configs", m.last_assignment_configs,
              std::vector<LastAssignmentConfig>{}, nullable(0));
+    w.tagged(2, "stored_description_topology_epoch", m.stored_description_topology_epoch, -1);
+    w.tagged(3, "failed_description_topology_epoch", m.failed_description_topology_epoch, -1);
   }
 };
 

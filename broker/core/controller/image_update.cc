@@ -144,6 +144,12 @@ struct ImageUpdate {
     return {};
   }
 
+  Result<> operator()(const UnregisterControllerRecord& record) {
+    image.controllers_.erase(record.controller_id);
+    delta.changed_controllers.insert(record.controller_id);
+    return {};
+  }
+
   // --- topics ---
 
   Result<> operator()(const TopicRecord& record) {
