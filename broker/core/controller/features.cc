@@ -13,31 +13,33 @@ constexpr std::array<FeatureRange, 7> features = {{
     {"group.version", 0, 1},
     {kraft_version_feature, 0, 1},
     {metadata_version_feature, metadata_version::oldest, metadata_version::latest},
-    {"share.version", 0, 1},
+    {share_feature, 0, 2},
     {"streams.version", 0, 1},
     {"transaction.version", 0, 2},
 }};
 
 // By level, from metadata_version::oldest on.
-constexpr std::array<std::string_view, 24> version_names = {
-    "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2",
-    "3.7-IV0", "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0",
-    "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0",
+constexpr std::array<std::string_view, 27> version_names = {
+    "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1",
+    "3.6-IV2", "3.7-IV0", "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0",
+    "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0", "4.1-IV1",
+    "4.2-IV0", "4.2-IV1", "4.3-IV0", "4.4-IV0", "4.4-IV1", "4.4-IV2",
 };
 static_assert(version_names.size() == metadata_version::latest - metadata_version::oldest + 1);
 
-// From which metadata.version on a new cluster has a feature at a level.
+// From which metadata.version on a new cluster has a feature at a level. A feature's rows ascend.
 struct DefaultLevel {
   std::string_view feature;
   int16_t since_metadata_level;
   int16_t level;
 };
-constexpr std::array<DefaultLevel, 6> default_levels = {{
+constexpr std::array<DefaultLevel, 7> default_levels = {{
     {kraft_version_feature, 21, 1},
     {"group.version", 22, 1},
     {"transaction.version", 24, 2},
     {elr_feature, 26, 1},
-    {"share.version", 28, 1},
+    {share_feature, 28, 1},
+    {share_feature, 31, share_version_dead_letters},
     {"streams.version", 29, 1},
 }};
 
@@ -54,14 +56,13 @@ const FeatureRange* find_feature(std::string_view name) {
 
 Error newer_release(std::string_view what) {
   return {ErrorCode::UnsupportedVersion,
-          fmt::format("{}, and this broker works like Kafka 4.3. To keep the data, go on with that "
+          fmt::format("{}, and this broker works like Kafka 4.4. To keep the data, go on with that "
                       "release of Apache Kafka. To use this broker, format new folders for all "
-                      "nodes with: kafka-storage.sh format --release-version 4.3",
+                      "nodes with: kafka-storage.sh format --release-version 4.4",
                       what)};
 }
 
 Result<> check_finalized_level(std::string_view feature, int16_t level) {
-  constexpr int16_t last_of_4_4 = 33;
   const FeatureRange* range = find_feature(feature);
   if (range != nullptr && level >= range->min_level && level <= range->max_level) {
     return {};
@@ -72,9 +73,7 @@ Result<> check_finalized_level(std::string_view feature, int16_t level) {
                 fmt::format("{}, this broker supports levels {} to {}", used, range->min_level,
                             range->max_level));
   }
-  const bool is_4_4 = feature == metadata_version_feature && level <= last_of_4_4;
-  return std::unexpected(
-      newer_release(fmt::format("{} (Kafka 4.4{})", used, is_4_4 ? "" : " or later")));
+  return std::unexpected(newer_release(used + " (Kafka 4.5 or later)"));
 }
 
 std::vector<SupportedFeature> registered_features() {
@@ -113,9 +112,13 @@ std::string all_metadata_version_names() {
 }
 
 int16_t default_feature_level(std::string_view feature, int16_t metadata_level) {
-  const auto found = std::ranges::find(default_levels, feature, &DefaultLevel::feature);
-  const bool has = found != default_levels.end() && metadata_level >= found->since_metadata_level;
-  return has ? found->level : int16_t{0};
+  int16_t level = 0;
+  for (const DefaultLevel& row : default_levels) {
+    if (row.feature == feature && metadata_level >= row.since_metadata_level) {
+      level = row.level;
+    }
+  }
+  return level;
 }
 
 }  // namespace kafka

@@ -40,6 +40,10 @@ std::vector<SupportedFeature> registered_features();
 inline constexpr std::string_view metadata_version_feature = "metadata.version";
 inline constexpr std::string_view kraft_version_feature = "kraft.version";
 inline constexpr std::string_view elr_feature = "eligible.leader.replicas.version";
+inline constexpr std::string_view share_feature = "share.version";
+
+// The lowest level of share.version at which share groups write dead letters (KIP-1191).
+inline constexpr int16_t share_version_dead_letters = 2;
 
 // The lowest levels of metadata.version at which something is written.
 namespace metadata_version {
@@ -53,7 +57,9 @@ inline constexpr int16_t register_controller = 15;     // 3.7-IV0
 inline constexpr int16_t directories = 17;             // 3.7-IV2: directory ids of replicas
 inline constexpr int16_t elr = 23;                     // 4.0-IV1: eligible leader replicas
 inline constexpr int16_t cordoned_dirs = 30;           // 4.3-IV0: RegisterBroker v4
-inline constexpr int16_t latest = 30;
+inline constexpr int16_t cidr_acls = 32;               // 4.4-IV1: address ranges in ACLs
+inline constexpr int16_t unregister_controller = 33;   // 4.4-IV2
+inline constexpr int16_t latest = 33;
 }  // namespace metadata_version
 
 // 30 -> "4.3-IV0"; "" for an unknown level.
