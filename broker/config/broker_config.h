@@ -165,6 +165,9 @@ class BrokerConfig {
   int32_t group_streams_num_standby_replicas = 0;
   int32_t group_streams_max_standby_replicas = 0;
   int32_t group_streams_max_size = 0;
+  int64_t group_streams_acceptable_recovery_lag = 0;
+  int32_t group_streams_task_offset_interval_ms = 0;
+  std::vector<std::string> group_streams_rack_aware_assignment_tags;
   int32_t group_consumer_session_timeout_ms = 0;
   int32_t group_consumer_heartbeat_interval_ms = 0;
   int32_t group_consumer_assignment_interval_ms = 0;
@@ -213,6 +216,8 @@ class BrokerConfig {
   int32_t group_share_delivery_count_limit = 0;
   int32_t group_share_partition_max_record_locks = 0;
   int32_t group_share_record_lock_duration_ms = 0;
+  bool errors_deadletterqueue_auto_create_topics_enable = false;
+  std::string errors_deadletterqueue_topic_name_prefix;
 
   // --- ours
   std::string kraftlab_faults;         // evidence/faults.h; only with an evidence path

@@ -1,4 +1,4 @@
-// The tables: every configuration that Apache Kafka 4.3 knows, by name, and a few of our own.
+// The tables: every configuration that Apache Kafka 4.4 knows, by name, and a few of our own.
 //
 // A row per name: type, default, what is allowed, who may change it, one or two sentences about it.
 // To add a configuration: one row in tables/*.cc, one field in broker_config.h and one binding in

@@ -25,11 +25,13 @@ class TopicConfig {
   int32_t compression_lz4_level = 9;
   int32_t compression_zstd_level = 3;
   int64_t delete_retention_ms = 0;
+  bool errors_deadletterqueue_group_enable = false;
   int64_t file_delete_delay_ms = 0;
   int64_t flush_messages = 0;
   int64_t flush_ms = 0;
   int32_t index_interval_bytes = 0;
   int64_t max_compaction_lag_ms = 0;
+  int32_t max_decompressed_message_bytes = INT32_MAX;
   int32_t max_message_bytes = 0;
   int64_t message_timestamp_after_max_ms = 0;
   int64_t message_timestamp_before_max_ms = 0;

@@ -17,6 +17,14 @@ constexpr WithoutMeaning rows_without_meaning[] = {
      "num.io.threads, num.network.threads, num.recovery.threads.per.data.dir, "
      "num.replica.alter.log.dirs.threads, share.coordinator.threads",
      "one thread does this work, and there are no thread pools"},
+    {"consumer.assignor.offload.enable, share.assignor.offload.enable, "
+     "streams.assignor.offload.enable, group.consumer.assignor.offload.enable, "
+     "group.share.assignor.offload.enable, group.streams.assignor.offload.enable",
+     "one thread computes all assignments"},
+    {"streams.assignor.name", "sticky is the only assignor"},
+    {"group.streams.max.warmup.replicas, group.streams.num.warmup.replicas, "
+     "streams.num.warmup.replicas",
+     "the assignor sticky assigns no warm-up tasks"},
     {"group.coordinator.cached.buffer.max.bytes, offsets.load.buffer.size, "
      "share.coordinator.cached.buffer.max.bytes, share.coordinator.load.buffer.size, "
      "transaction.state.log.load.buffer.size",
@@ -42,7 +50,8 @@ constexpr WithoutMeaning rows_without_meaning[] = {
      "sasl.login.refresh.window.factor alone says when a node asks for its next token"},
     {"early.start.listeners",
      "the controllers' listeners always start before the ACLs are loaded, and no others do"},
-    {"follower.fetch.last.tiered.offset.enable, local.retention.*, log.local.retention.*, remote.*",
+    {"follower.fetch.last.tiered.offset.enable, local.retention.*, log.local.retention.*, "
+     "log.remote.*, remote.*",
      "tiered storage is refused"},
     {"unstable.feature.versions.enable", "there are no feature levels in development"},
     {"log.preallocate, preallocate",

@@ -88,6 +88,9 @@ constexpr ConfigDef log_rows_table[] = {
      "applied to LogAppendTime."},
     {"message.max.bytes", Int, "1048588", at_least(0), ClusterWide,
      "The largest record batch that the broker accepts, measured after compression."},
+    {"max.decompressed.message.bytes", Int, "2147483639", between(1, 2147483639), ClusterWide,
+     "The largest record that the broker accepts in a compressed batch, measured after "
+     "decompression."},
     {"compression.type", String, "producer",
      one_of("uncompressed, zstd, lz4, snappy, gzip, producer"), ClusterWide,
      "How batches are stored: producer keeps the producer's codec, uncompressed decompresses them, "

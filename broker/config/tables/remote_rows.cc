@@ -69,6 +69,12 @@ constexpr ConfigDef remote_rows_table[] = {
     {"follower.fetch.last.tiered.offset.enable", Boolean, "false", any_value(), ClusterWide,
      "Whether an empty follower starts after the records in remote storage instead of copying "
      "them."},
+    {"log.remote.copy.lag.bytes", Long, "-1", at_least(-1), ClusterWide,
+     "How many bytes must follow a segment before it is copied to remote storage. -1 means the "
+     "local retention size."},
+    {"log.remote.copy.lag.ms", Long, "0", at_least(-1), ClusterWide,
+     "How old a segment must be before it is copied to remote storage. -1 means the local "
+     "retention time."},
 };
 
 std::span<const ConfigDef> remote_rows() {

@@ -9,12 +9,22 @@ using enum ConfigScope;
 constexpr ConfigDef group_config_rows_table[] = {
     {"consumer.assignment.interval.ms", Int, "1000", at_least(0), ClusterWide,
      "The minimum time between two assignments of this consumer group."},
+    {"consumer.assignor.offload.enable", Boolean, "true", any_value(), ClusterWide,
+     "Whether Apache Kafka computes assignments on a background thread.", internal_row},
     {"consumer.heartbeat.interval.ms", Int, "5000", at_least(1), ClusterWide,
      "How often members of this consumer group are told to send heartbeats."},
     {"consumer.session.timeout.ms", Int, "45000", at_least(1), ClusterWide,
      "A member of this consumer group that sends no heartbeat for this long is removed."},
+    {"errors.deadletterqueue.copy.record.enable", Boolean, "false", any_value(), ClusterWide,
+     "Whether a dead letter of this share group holds a copy of the record. Otherwise it only has "
+     "headers that say where the record is."},
+    {"errors.deadletterqueue.topic.name", String, "", any_value(), ClusterWide,
+     "The topic that gets a dead letter for each record that this share group rejects or delivers "
+     "too often. Empty writes none."},
     {"share.assignment.interval.ms", Int, "1000", at_least(0), ClusterWide,
      "The minimum time between two assignments of this share group."},
+    {"share.assignor.offload.enable", Boolean, "true", any_value(), ClusterWide,
+     "Whether Apache Kafka computes assignments on a background thread.", internal_row},
     {"share.auto.offset.reset", String, "latest", offset_reset_policy(), ClusterWide,
      "Where this share group begins to read: earliest, latest, or by_duration with a duration such "
      "as PT1H, which goes back that far."},
@@ -35,8 +45,14 @@ constexpr ConfigDef group_config_rows_table[] = {
      "Whether a consumer may ask to keep a record for longer."},
     {"share.session.timeout.ms", Int, "45000", at_least(1), ClusterWide,
      "A member of this share group that sends no heartbeat for this long is removed."},
+    {"streams.acceptable.recovery.lag", Long, "10000", at_least(0), ClusterWide,
+     "How many offsets a task's state may be behind and still count as caught up.", internal_row},
     {"streams.assignment.interval.ms", Int, "1000", at_least(0), ClusterWide,
      "The minimum time between two assignments of this streams group."},
+    {"streams.assignor.name", String, no_value, any_value(), ClusterWide,
+     "The assignor of this streams group, one of group.streams.assignors."},
+    {"streams.assignor.offload.enable", Boolean, "true", any_value(), ClusterWide,
+     "Whether Apache Kafka computes assignments on a background thread.", internal_row},
     {"streams.heartbeat.interval.ms", Int, "5000", at_least(1), ClusterWide,
      "How often members of this streams group are told to send heartbeats."},
     {"streams.initial.rebalance.delay.ms", Int, "3000", at_least(0), ClusterWide,
@@ -44,8 +60,14 @@ constexpr ConfigDef group_config_rows_table[] = {
      "assignment."},
     {"streams.num.standby.replicas", Int, "0", at_least(0), ClusterWide,
      "How many standby replicas of each task's state this streams group keeps."},
+    {"streams.num.warmup.replicas", Int, "2", at_least(0), ClusterWide,
+     "How many warm-up tasks this streams group may have at a time.", internal_row},
+    {"streams.rack.aware.assignment.tags", List, "", list_of(), ClusterWide,
+     "The client tags that every member of this streams group is expected to send."},
     {"streams.session.timeout.ms", Int, "45000", at_least(1), ClusterWide,
      "A member of this streams group that sends no heartbeat for this long is removed."},
+    {"streams.task.offset.interval.ms", Int, "60000", at_least(1), ClusterWide,
+     "How often members of this streams group report the offsets of their tasks.", internal_row},
 };
 
 constexpr ConfigDef client_metrics_rows_table[] = {

@@ -89,9 +89,15 @@ constexpr ConfigDef security_rows_table[] = {
     {"sasl.oauthbearer.clock.skew.seconds", Int, "30", any_value(), ReadOnly,
      "How far the clocks of this broker and of the identity provider may differ."},
     {"sasl.oauthbearer.expected.audience", List, "", list_of(), ReadOnly,
-     "The audiences a token may be issued for. If not set, the audience is not checked."},
+     "The audiences a token may be issued for. Required with a JWKS endpoint."},
     {"sasl.oauthbearer.expected.issuer", String, no_value, any_value(), ReadOnly,
-     "The issuer a token must come from. If not set, the issuer is not checked."},
+     "The issuer a token must come from. Required with a JWKS endpoint."},
+    {"sasl.oauthbearer.allow.unverified.audience", Boolean, "false", any_value(), ReadOnly,
+     "Whether sasl.oauthbearer.expected.audience may stay unset. The broker then accepts tokens "
+     "that were issued for other services."},
+    {"sasl.oauthbearer.allow.unverified.issuer", Boolean, "false", any_value(), ReadOnly,
+     "Whether sasl.oauthbearer.expected.issuer may stay unset. The broker then accepts tokens of "
+     "any issuer."},
     {"sasl.oauthbearer.scope.claim.name", String, "scope", any_value(), ReadOnly,
      "The claim of a token that holds the scope."},
     {"sasl.oauthbearer.sub.claim.name", String, "sub", any_value(), ReadOnly,

@@ -26,6 +26,8 @@ constexpr ConfigDef topic_rows_table[] = {
     {"delete.retention.ms", Long, "86400000", at_least(0), ClusterWide,
      "How long a tombstone stays readable after compaction first reaches it. A consumer that takes "
      "longer to read the log from the beginning may miss a deletion."},
+    {"errors.deadletterqueue.group.enable", Boolean, "false", any_value(), ClusterWide,
+     "Whether share groups may write their dead letters to this topic."},
     {"file.delete.delay.ms", Long, "60000", at_least(0), ClusterWide,
      "How long the files of a deleted segment stay, renamed, before they are removed, so that "
      "readers can finish."},
@@ -54,6 +56,9 @@ constexpr ConfigDef topic_rows_table[] = {
     {"max.compaction.lag.ms", Long, "9223372036854775807", at_least(1), ClusterWide,
      "A record that waits for longer than this makes its log due for compaction, whatever the "
      "ratio."},
+    {"max.decompressed.message.bytes", Int, "2147483639", between(1, 2147483639), ClusterWide,
+     "The largest record that the broker accepts in a compressed batch, measured after "
+     "decompression."},
     {"max.message.bytes", Int, "1048588", at_least(0), ClusterWide,
      "The largest record batch that the broker accepts, measured after compression."},
     {"message.timestamp.after.max.ms", Long, "3600000", at_least(0), ClusterWide,
@@ -76,6 +81,12 @@ constexpr ConfigDef topic_rows_table[] = {
      "fewer, the broker rejects the write."},
     {"preallocate", Boolean, "false", any_value(), ClusterWide,
      "Give a new segment file its full size at once."},
+    {"remote.copy.lag.bytes", Long, "-1", at_least(-1), ClusterWide,
+     "How many bytes must follow a segment before it is copied to remote storage. -1 means the "
+     "local retention size."},
+    {"remote.copy.lag.ms", Long, "0", at_least(-1), ClusterWide,
+     "How old a segment must be before it is copied to remote storage. -1 means the local "
+     "retention time."},
     {"remote.log.copy.disable", Boolean, "false", any_value(), ClusterWide,
      "Whether a tiered topic stops copying segments to remote storage. Remote segments stay "
      "readable until they expire, and local retention no longer applies."},
