@@ -106,16 +106,9 @@ bool ShareFetchJob::is_in_session() const {
   return session != nullptr && session->id == session_id_;
 }
 
-// Each fetch begins with another partition, so that a busy one cannot keep the others waiting.
 void ShareFetchJob::choose_partitions() {
-  if (message_.is_renew_ack || !is_in_session()) {
-    return;
-  }
-  const auto& all = node_.share_partitions().sessions().find(member_)->partitions;
-  partitions_.assign(all.begin(), all.end());
-  if (!all.empty()) {
-    std::ranges::rotate(partitions_,
-                        partitions_.begin() + message_.share_session_epoch % std::ssize(all));
+  if (!message_.is_renew_ack && is_in_session()) {
+    partitions_ = node_.share_partitions().sessions().find(member_)->fetch_order();
   }
 }
 
@@ -199,6 +192,9 @@ void ShareFetchJob::acquire(std::span<const TopicIdPartition> partitions,
     if (!batches) {
       note_error(id, batches.error());
     } else if (!batches->empty()) {
+      if (record_bytes_ == 0) {
+        node_.share_partitions().sessions().took_turn(member_, id);
+      }
       record_bytes_ += batches->size();
       if (Metrics* metrics = node_.metrics()) {
         metrics->topics().count_fetch(partition->topic().name, batches->size(), ErrorCode::None,

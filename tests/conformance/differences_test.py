@@ -72,6 +72,25 @@ def test_a_member_of_a_share_group_above_its_quota_gets_its_records(node, kafka_
     assert partition["AcquiredRecords"] and partition["Records"].count(b"order") == 3
 
 
+@pytest.mark.parametrize("partitions, commits", [(2, 0), (2, 1), (3, 2), (4, 1), (4, 3)])
+def test_the_partitions_of_a_share_session_take_turns(node, kafka_libs, partitions, commits):
+    queue = Queue(node, partitions)
+    for partition in range(partitions):
+        queue.write(200, partition=partition)
+    a = queue.worker("a")
+    topics = [{"TopicId": queue.id, "Partitions": [{"PartitionIndex": index} for index in range(partitions)]}]
+
+    def served():
+        answer = a.fetch(Topics=topics, MaxRecords=1, ShareAcquireMode=1)
+        for _ in range(commits):  # each raises the session's epoch
+            assert a.ask("ShareAcknowledge", Topics=[])["ErrorCode"] == 0
+        return [one["PartitionIndex"] for topic in answer["Responses"] for one in topic["Partitions"]
+                if one["AcquiredRecords"]]
+    loaded = set()
+    wait_until(lambda: loaded.update(served()) or len(loaded) == partitions, "each partition has delivered")
+    assert sorted(index for _ in range(partitions) for index in served()) == list(range(partitions))
+
+
 def test_an_acknowledgement_stays_while_the_share_coordinator_cannot_write(tmp_path, kafka_libs):
     def demand_replicas(count):
         entity = ["--entity-type", "topics", "--entity-name", "__share_group_state"]

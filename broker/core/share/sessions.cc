@@ -4,6 +4,13 @@
 
 namespace kafka {
 
+std::vector<TopicIdPartition> ShareSession::fetch_order() const {
+  const auto next = partitions.upper_bound(last_turn);
+  std::vector<TopicIdPartition> order(next, partitions.end());
+  order.insert(order.end(), partitions.begin(), next);
+  return order;
+}
+
 Result<> ShareSessions::open(const ShareMemberKey& member, const ClientKey& client) {
   remove(member);  // it keeps its locks
   if (!make_room(session_count_, sessions_max_, client, 1)) {

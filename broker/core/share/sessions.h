@@ -7,6 +7,9 @@
 // A session also ends with its connection. The caller then releases the member's records, so the records
 // of a crashed consumer are available at once.
 //
+// A fetch gives its records to the first partitions that have some. The next fetch begins after the
+// first of these, so a busy partition cannot keep the others waiting.
+//
 // Limits: group.share.max.share.sessions, and limits.h. The client that holds the most gives way.
 // Pure. Thread: the core thread.
 #pragma once
@@ -40,6 +43,10 @@ struct ShareSession {
   ClientKey client;
   int32_t next_epoch = 1;
   std::set<TopicIdPartition> partitions = {};
+  TopicIdPartition last_turn = {};  // The partition that came first in the last delivery.
+
+  // Returns the partitions in the order in which the next fetch tries them.
+  std::vector<TopicIdPartition> fetch_order() const;
 };
 
 class ShareSessions {
@@ -53,6 +60,10 @@ class ShareSessions {
   // Changes an open session. SHARE_SESSION_LIMIT_REACHED closes it.
   Result<> change(const ShareMemberKey& member, std::span<const TopicIdPartition> added,
                   std::span<const TopicIdPartition> forgotten);
+  // Notes the first partition from which a fetch of an open session has acquired records.
+  void took_turn(const ShareMemberKey& member, const TopicIdPartition& partition) {
+    sessions_.at(member).last_turn = partition;
+  }
   void close(const ShareMemberKey& member);
   void close_connection(uint64_t connection_id);
   // The members whose sessions were closed since the last call, for any reason.

@@ -76,6 +76,20 @@ TEST(ShareSessions, AConnectionWithManySessionsGivesWay) {
   EXPECT_EQ(sessions.take_closed().size(), 1u);
 }
 
+TEST(ShareSessions, OnlyADeliveryMovesTheTurnToTheNextPartition) {
+  const ShareMemberKey member{"g", "a"};
+  const std::vector<TopicIdPartition> all{{Uuid{0, 1}, 0}, {Uuid{0, 1}, 1}, {Uuid{0, 2}, 0}};
+  ShareSessions sessions(1);
+  ASSERT_TRUE(sessions.open(member, {"host", 1}));
+  ASSERT_TRUE(sessions.change(member, all, {}));
+  ASSERT_TRUE(sessions.advance(member, 1));
+  EXPECT_EQ(sessions.find(member)->fetch_order(), all);
+  sessions.took_turn(member, all[1]);
+  EXPECT_EQ(sessions.find(member)->fetch_order(), (std::vector{all[2], all[0], all[1]}));
+  sessions.took_turn(member, all[2]);
+  EXPECT_EQ(sessions.find(member)->fetch_order(), all);
+}
+
 TEST(ShareSessions, TheOldConnectionOfAMemberDoesNotCloseItsNewSession) {
   ShareSessions sessions(3);
   ASSERT_TRUE(sessions.open({"g", "a"}, {"host", 1}));
