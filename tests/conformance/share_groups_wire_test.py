@@ -132,6 +132,18 @@ def test_deleted_records_are_skipped(broker):
     assert a.take() == [(4, 5, 1)]
 
 
+@pytest.mark.parametrize("min_bytes", [1, 100])
+def test_a_deleted_record_that_a_member_holds_stops_nobody(broker, min_bytes):
+    queue = Queue(broker, partition_max_record_locks=100, record_lock_duration_ms=60_000)
+    queue.write(2, 200, 20)
+    a, b = queue.worker("a"), queue.worker("b")
+    assert a.take(MaxRecords=1) == [(0, 1, 1)]
+    ask(queue.wire, "DeleteRecords", 2, TimeoutMs=10_000,
+        Topics=[{"Name": queue.topic, "Partitions": [{"Offset": 202}]}])
+    assert b.take(MinBytes=min_bytes) == [(202, 221, 1)]
+    assert a.acknowledge((0, 1, ACCEPT)) == 0
+
+
 def test_read_committed_waits_for_the_marker_and_skips_aborted_records(broker):
     queue = Queue(broker, isolation_level="read_committed")
     producer = queue.producer(**{"transactional.id": queue.topic})

@@ -35,7 +35,7 @@ struct LogDelivery {
 
   Result<> run() {
     const int64_t end = TRY(readable_end(partition, settings));
-    share.archive(share.start_offset(), partition.log().log_start_offset());
+    share.advance_to(partition.log().log_start_offset());
     move_to(partition.log().log_start_offset());
     while (next && *next < end) {
       TRY(step(end));
@@ -112,11 +112,14 @@ Result<Bytes> deliver(Partition& partition, SharePartition& share, Acquisition& 
 Result<int32_t> deliverable_bytes(Partition& partition, const SharePartition& share, int32_t enough,
                                   const DeliverySettings& settings) {
   const int64_t end = TRY(readable_end(partition, settings));
+  if (share.start_offset() < partition.log().log_start_offset()) {
+    return enough;  // deliver() makes room for the records after the deleted ones
+  }
   const std::optional<int64_t> next = share.next_available(0, settings);
   if (!next || *next >= end) {
     return 0;
   }
-  if (*next < std::max(partition.log().active_segment_base(), partition.log().log_start_offset())) {
+  if (*next < partition.log().active_segment_base()) {
     return enough;  // a member that is this far behind does not wait
   }
   const LogRead read = TRY(partition.log().read(*next, enough, end, true));

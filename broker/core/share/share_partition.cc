@@ -136,6 +136,17 @@ void SharePartition::archive(int64_t first, int64_t end) {
   }
 }
 
+void SharePartition::advance_to(int64_t log_start_offset) {
+  if (log_start_offset <= start_offset_) {
+    return;
+  }
+  extend_to(log_start_offset);
+  const auto kept = split_at(log_start_offset);
+  runs_.erase(runs_.begin(), kept);
+  changes_ += 1;
+  tidy();
+}
+
 // ---- finishing
 
 Result<> check_acknowledgements(std::span<const Acknowledgement> ranges, bool may_renew) {

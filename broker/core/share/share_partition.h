@@ -13,7 +13,8 @@
 //
 // Rules:
 //   - One member at a time holds a record, and only that member can acknowledge it.
-//   - The start offset passes a record when it is finished and the share coordinator has stored that.
+//   - The start offset passes a record when it is finished and the share coordinator has stored that,
+//     or when the log has deleted it.
 //   - No new record is delivered while share.partition.max.record.locks records are in flight. So
 //     one unfinished record stops the partition until its lock expires.
 //   - Records that failed often are delivered in smaller portions, and alone the last time. So a record
@@ -74,8 +75,10 @@ class SharePartition {
   bool acquire(int64_t first, int64_t end, Acquisition& fetch, const DeliverySettings& settings);
   // Call it after the last batch of a fetch.
   void finish(const Acquisition& fetch);
-  // The log has nothing to deliver in [first, end): it was deleted, compacted or aborted.
+  // The log has nothing to deliver in [first, end): it was compacted or aborted.
   void archive(int64_t first, int64_t end);
+  // Forgets the records that the log has deleted, even if a member holds them.
+  void advance_to(int64_t log_start_offset);
 
   // ---- finishing
   // All of the ranges or none. INVALID_RECORD_STATE: the member does not hold one of the records.

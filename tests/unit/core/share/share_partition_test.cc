@@ -53,12 +53,22 @@ TEST_F(SharedPartition, ANewLeaderDeliversWhatLiesBetweenTheStoredRanges) {
   EXPECT_EQ(take("a", 0, 10), (Acquired{{4, 5, 1}, {6, 6, 2}, {8, 9, 1}}));
 }
 
-TEST_F(SharedPartition, ARecordThatIsDeletedWhileLockedCanStillBeAcknowledged) {
+TEST_F(SharedPartition, ARecordThatIsDeletedWhileLockedHoldsUpNoOther) {
   take("a", 0, 1);
-  share_.archive(0, 1'000'000);
-  EXPECT_TRUE(tell("a", 0, 0, AcknowledgeType::Accept));
-  share_.stored(share_.next_write().changes);
+  share_.advance_to(1'000'000);
   EXPECT_EQ(share_.next_available(0, {}), 1'000'000);
+  EXPECT_EQ(share_.next_lock_expiry_ms(), no_deadline);
+  EXPECT_TRUE(tell("a", 0, 0, AcknowledgeType::Accept));
+  EXPECT_TRUE(share_.has_unstored_changes());
+  EXPECT_EQ(share_.next_write().start_offset, 1'000'000);
+}
+
+TEST_F(SharedPartition, AMemberKeepsItsRecordsAboveTheNewLogStart) {
+  take("a", 0, 10);
+  share_.advance_to(6);
+  EXPECT_EQ(take("b", 0, 12), (Acquired{{10, 11, 1}}));
+  EXPECT_TRUE(tell("a", 0, 9, AcknowledgeType::Accept));
+  EXPECT_EQ(share_.next_write().batches, (Ranges{{6, 9, 2, 1}}));
 }
 
 TEST_F(SharedPartition, AHugeBatchIsAcquiredInParts) {
