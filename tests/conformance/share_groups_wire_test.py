@@ -278,6 +278,9 @@ def test_the_share_coordinator_fences_old_writers(broker):
     assert [each("Initialize", StateEpoch=epoch)["ErrorCode"] for epoch in (2, 1)] == [0, FENCED_STATE]
     assert [each("Read", LeaderEpoch=epoch)["ErrorCode"] for epoch in (5, 4)] == [0, FENCED_LEADER]
     assert (write(0, 0, 2, 1, LeaderEpoch=4), write(0, 0, 2, 1, StateEpoch=1)) == (FENCED_LEADER, FENCED_STATE)
+    assert write(0, 0, 2, 1, LeaderEpoch=-1) == write(0, 0, 2, 1, StateEpoch=-1) == INVALID_REQUEST
+    assert each("Read", LeaderEpoch=-1)["ErrorCode"] == INVALID_REQUEST
+    assert each("Initialize", StateEpoch=-1)["ErrorCode"] == INVALID_REQUEST
     assert write(3, 5, 2, 2) == write(0, 9, 0, 1, StartOffset=1) == 0
     assert [tuple(batch.values()) for batch in each("Read", LeaderEpoch=5)["StateBatches"]] == [
         (1, 2, 0, 1), (3, 5, 2, 2), (6, 9, 0, 1)]

@@ -42,8 +42,11 @@ ClientKey client_of(const ShareKey& key) {
   return {.connection_id = static_cast<uint32_t>(java_hash(key.group_id))};
 }
 
-bool is_fenced(int32_t epoch, int32_t current) {
-  return epoch != no_epoch && epoch < current;
+Result<> check_share_epoch(int32_t epoch, const std::string& kind) {
+  if (epoch < 0) {
+    return fail(ErrorCode::InvalidRequest, "The " + kind + " epoch cannot be a negative number.");
+  }
+  return {};
 }
 
 }  // namespace
@@ -66,12 +69,13 @@ Result<> ShareStateShard::check_key(const ShareKey& key) const {
 Result<Ruling> ShareStateShard::decide(const ShareKey& key,
                                        const InitializeShareState::Question& question,
                                        TimeMs now_ms) const {
+  TRY(check_share_epoch(question.state_epoch, "state"));
   TRY(check_key(key));
   const std::optional<Entry> known = latest(key);
   if (!known && !limit().admits(client_of(key), nullptr, bytes_of(key.group_id, {}))) {
     return fail(ErrorCode::CoordinatorNotAvailable, "The share coordinator has no room.");
   }
-  if (known && is_fenced(question.state_epoch, known->state.state_epoch)) {
+  if (known && question.state_epoch < known->state.state_epoch) {
     return fail(ErrorCode::FencedStateEpoch);
   }
   ShareState state{.state_epoch = question.state_epoch,
@@ -91,6 +95,7 @@ Result<Ruling> ShareStateShard::decide(const ShareKey& key,
 Result<Ruling> ShareStateShard::decide(const ShareKey& key,
                                        const ReadShareState::Question& question,
                                        TimeMs now_ms) const {
+  TRY(check_share_epoch(question.leader_epoch, "leader"));
   const std::optional<Entry> known = latest(key);
   if (!known && key.partition.partition >= 0) {
     return fail(ErrorCode::InvalidRequest,
@@ -118,6 +123,8 @@ Result<Ruling> ShareStateShard::decide(const ShareKey& key,
 Result<Ruling> ShareStateShard::decide(const ShareKey& key,
                                        const WriteShareState::Question& question,
                                        TimeMs now_ms) const {
+  TRY(check_share_epoch(question.leader_epoch, "leader"));
+  TRY(check_share_epoch(question.state_epoch, "state"));
   const std::optional<Entry> known = latest(key);
   if (!known && key.partition.partition >= 0) {
     return fail(ErrorCode::InvalidRequest,
@@ -125,18 +132,20 @@ Result<Ruling> ShareStateShard::decide(const ShareKey& key,
   }
   TRY(check_key(key));
   const ShareState& state = known->state;
-  if (is_fenced(question.leader_epoch, state.leader_epoch)) {
+  if (question.leader_epoch < state.leader_epoch) {
     return fail(ErrorCode::FencedLeaderEpoch);
   }
-  if (is_fenced(question.state_epoch, state.state_epoch)) {
+  if (question.state_epoch < state.state_epoch) {
     return fail(ErrorCode::FencedStateEpoch);
   }
   // A late write must not lower the start offset: the ranges below it are forgotten.
-  const bool is_late = question.start_offset < state.start_offset;
+  // Nor may it lower the count of finished records above the same start offset.
+  const auto [start_offset, finished_count] =
+      std::max(std::pair(question.start_offset, question.delivery_complete_count),
+               std::pair(state.start_offset, state.delivery_complete_count));
   ShareUpdateValue update{.leader_epoch = state.leader_epoch,
-                          .start_offset = is_late ? state.start_offset : question.start_offset,
-                          .delivery_complete_count = is_late ? state.delivery_complete_count
-                                                             : question.delivery_complete_count};
+                          .start_offset = start_offset,
+                          .delivery_complete_count = finished_count};
   append_batches(update.state_batches, question.state_batches);
   if (!has_room(key, *known, update)) {
     return fail(ErrorCode::CoordinatorNotAvailable, "The share coordinator has no room.");

@@ -49,6 +49,14 @@ TEST_F(ShareStates, LateRequestsUndoNothing) {
   EXPECT_EQ(start_offset(), 10);
 }
 
+TEST_F(ShareStates, ALateWriteDoesNotLowerTheCountOfFinishedRecords) {
+  for (const int32_t count : {7, 3}) {
+    commit(ask<WriteShareState>(
+        {.state_epoch = 2, .start_offset = 10, .delivery_complete_count = count}));
+  }
+  EXPECT_EQ(answer_in<SummarizeShareState>(ask<SummarizeShareState>({})).delivery_complete_count, 7);
+}
+
 TEST_F(ShareStates, ANewLeaderGetsTheWriteBeforeItsReadAndFencesTheOneAfterIt) {
   const auto before = write(10);
   const auto read = ask<ReadShareState>({.leader_epoch = 1});
