@@ -82,9 +82,11 @@ Result<Ruling> ShareStateShard::decide(const ShareKey& key,
                    .leader_epoch = no_epoch,
                    .start_offset = question.start_offset,
                    .delivery_complete_count = question.start_offset == no_offset ? -1 : 0};
-  // A first attempt that arrives after its retry must not erase what the group has done since.
+  // A first attempt that arrives after its retry must not erase what the group has done since
+  // (KAFKA-21516). Until a leader uses the state, the same epoch can still move the start offset:
+  // a group coordinator of Apache Kafka 4.4 sends two resets in a row with one epoch.
   if (known && question.state_epoch == known->state.state_epoch &&
-      question.start_offset == no_offset) {
+      (question.start_offset == no_offset || known->is_in_use())) {
     state = known->state;
   }
   state.snapshot_epoch = known ? known->state.snapshot_epoch + 1 : 0;

@@ -76,6 +76,9 @@ class ShareStateShard : public CoordinatorShard<ShareStateOutput, ShareStatePurp
     ShareState state;
     int32_t updates = 0;  // since its last snapshot
     StateCharge charge = {};
+
+    // Whether a partition's leader has read or written the state since its initialization.
+    bool is_in_use() const { return state.leader_epoch != no_epoch || updates > 0; }
   };
 
   static void replay(const Record& record, std::optional<Entry>& entry);

@@ -49,6 +49,28 @@ TEST_F(ShareStates, LateRequestsUndoNothing) {
   EXPECT_EQ(start_offset(), 10);
 }
 
+TEST_F(ShareStates, ARepeatedInitializationKeepsTheProgressWhateverItsStartOffset) {
+  for (const int32_t epoch : {3, 4}) {
+    const InitializeShareState::Question first{.state_epoch = epoch, .start_offset = epoch - 3};
+    commit(ask<InitializeShareState>(first));
+    EXPECT_EQ(start_offset(), first.start_offset);
+    commit(ask<ReadShareState>({}));
+    commit(ask<WriteShareState>({.state_epoch = epoch, .start_offset = 50}));
+    commit(ask<InitializeShareState>(first));
+    EXPECT_EQ(start_offset(), 50);
+    commit(coordinator_.snapshot_all(0, epoch, {}));
+    commit(ask<InitializeShareState>(first));
+    EXPECT_EQ(start_offset(), 50);
+  }
+}
+
+TEST_F(ShareStates, ASecondResetWithTheSameEpochCountsWhileNoLeaderUsesTheState) {
+  for (const int64_t offset : {20, 0}) {
+    commit(ask<InitializeShareState>({.state_epoch = 3, .start_offset = offset}));
+    EXPECT_EQ(start_offset(), offset);
+  }
+}
+
 TEST_F(ShareStates, ALateWriteDoesNotLowerTheCountOfFinishedRecords) {
   for (const int32_t count : {7, 3}) {
     commit(ask<WriteShareState>(
