@@ -11,6 +11,8 @@
 //   v2  renewing locks without fetching (KIP-1222); exactly max_records at most (KIP-1206)
 #include "protocol/api/78_share_fetch.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -71,6 +73,14 @@ Result<> ShareFetchJob::enter_session(const ClientKey& client) {
     return fail(ErrorCode::InvalidRequest,
                 "With isRenewAck, maxBytes, minBytes, maxRecords and maxWaitMs must be 0.");
   }
+  if (message_.max_records < 0) {
+    return fail(ErrorCode::InvalidRequest,
+                fmt::format("maxRecords is {}, and cannot be negative.", message_.max_records));
+  }
+  if (message_.share_acquire_mode < 0 || message_.share_acquire_mode > record_limit_mode) {
+    return fail(ErrorCode::InvalidRequest, fmt::format("The share acquire mode {} does not exist.",
+                                                       message_.share_acquire_mode));
+  }
   auto named = TRY(take_acknowledgements(message_.topics));
   std::vector<TopicIdPartition> added, forgotten;
   for (auto& [id, ranges] : named) {
@@ -97,7 +107,13 @@ Result<> ShareFetchJob::enter_session(const ClientKey& client) {
   TRY(epoch == opening_share_epoch ? sessions.open(member_, client)
                                    : sessions.advance(member_, epoch));
   session_id_ = sessions.find(member_)->id;
-  return sessions.change(member_, added, forgotten);
+  TRY(sessions.change(member_, added, forgotten));
+  for (const TopicIdPartition& id : added) {
+    if (node_.image().topic(id.topic_id) != nullptr) {
+      sessions.note_existing(member_, id);
+    }
+  }
+  return {};
 }
 
 // Records that a closed session acquires would stay locked for nobody.
@@ -158,7 +174,9 @@ std::pair<Partition*, const SharePartition*> ShareFetchJob::loaded(const TopicId
   const auto share = partition ? node_.share_partitions().load(member_.group_id, **partition)
                                : std::unexpected(partition.error());
   if (!share) {
-    note_error(id, share.error());
+    const bool is_deleted = share.error().code == ErrorCode::UnknownTopicId &&
+                            node_.share_partitions().sessions().find(member_)->existed.contains(id);
+    note_error(id, is_deleted ? Error{ErrorCode::UnknownTopicOrPartition} : share.error());
     return {};
   }
   return {*partition, *share};

@@ -91,6 +91,13 @@ def test_the_partitions_of_a_share_session_take_turns(node, kafka_libs, partitio
     assert sorted(index for _ in range(partitions) for index in served()) == list(range(partitions))
 
 
+def test_a_share_fetch_with_impossible_limits_is_refused(node, kafka_libs):
+    a = Queue(node).worker("a")
+    for wrong in ({"MaxRecords": -1}, {"ShareAcquireMode": 2}, {"ShareAcquireMode": -1}):
+        assert a.fetch(**wrong)["ErrorCode"] == 42, wrong  # INVALID_REQUEST
+    assert a.poll(MaxRecords=0) == []
+
+
 def test_an_acknowledgement_stays_while_the_share_coordinator_cannot_write(tmp_path, kafka_libs):
     def demand_replicas(count):
         entity = ["--entity-type", "topics", "--entity-name", "__share_group_state"]

@@ -196,6 +196,18 @@ def test_sessions_count_their_requests(broker):
         assert answer["Responses"][0]["Partitions"][0]["ErrorCode"] == error
 
 
+def test_a_session_outlives_its_topic(broker):
+    queue = Queue(broker)
+    queue.write(1)
+    a = queue.worker("a")
+    assert a.take() == [(0, 0, 1)]
+    ask(queue.wire, "DeleteTopics", 5, TopicNames=[queue.topic], TimeoutMs=10_000)
+    wait_until(lambda: queue.topic not in nodes.tool("kafka-topics.sh", "--bootstrap-server", broker.bootstrap,
+                                                     "--list", check=True).stdout, "the topic is deleted")
+    answer = a.fetch((0, 0, ACCEPT))["Responses"][0]["Partitions"][0]
+    assert (answer["ErrorCode"], answer["AcknowledgeErrorCode"]) == (UNKNOWN_PARTITION, UNKNOWN_TOPIC_ID)
+
+
 # ---- members
 
 

@@ -46,6 +46,7 @@ Result<> ShareSessions::change(const ShareMemberKey& member,
   session.partitions.insert(added.begin(), added.end());
   for (const TopicIdPartition& partition : forgotten) {
     session.partitions.erase(partition);
+    session.existed.erase(partition);
   }
   const size_t count = session.partitions.size();
   const bool fits =

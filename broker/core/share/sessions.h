@@ -43,6 +43,9 @@ struct ShareSession {
   ClientKey client;
   int32_t next_epoch = 1;
   std::set<TopicIdPartition> partitions = {};
+  // The partitions whose topic existed when the member named them. After the topic's deletion they
+  // get UNKNOWN_TOPIC_OR_PARTITION, and not UNKNOWN_TOPIC_ID.
+  std::set<TopicIdPartition> existed = {};
   TopicIdPartition last_turn = {};  // The partition that came first in the last delivery.
 
   // Returns the partitions in the order in which the next fetch tries them.
@@ -60,6 +63,11 @@ class ShareSessions {
   // Changes an open session. SHARE_SESSION_LIMIT_REACHED closes it.
   Result<> change(const ShareMemberKey& member, std::span<const TopicIdPartition> added,
                   std::span<const TopicIdPartition> forgotten);
+  void note_existing(const ShareMemberKey& member, const TopicIdPartition& partition) {
+    if (ShareSession& session = sessions_.at(member); session.partitions.contains(partition)) {
+      session.existed.insert(partition);
+    }
+  }
   // Notes the first partition from which a fetch of an open session has acquired records.
   void took_turn(const ShareMemberKey& member, const TopicIdPartition& partition) {
     sessions_.at(member).last_turn = partition;
