@@ -294,6 +294,10 @@ std::vector<GroupRecord> remove_members(const ShareGroup& group,
   const auto topics = topics_without(group, {member_ids.begin(), member_ids.end()});
   records.emplace_back(
       ShareEpochRecord{{group.id()}, {{group.epoch() + 1, hashes.of(topics, image)}}});
+  // An empty group needs no assignment. With the time 0, its next member gets one without delay.
+  if (member_ids.size() == group.members().size()) {
+    records.emplace_back(ShareTargetEpochRecord{{group.id()}, {{group.epoch() + 1, 0}}});
+  }
   return records;
 }
 
