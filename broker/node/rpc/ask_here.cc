@@ -1,5 +1,6 @@
 #include "broker/node/rpc/ask_here.h"
 
+#include <memory>
 #include <span>
 #include <utility>
 
@@ -14,8 +15,9 @@ void ask_here(Node& node, Caller* self, PeerCall call, int16_t version) {
     call.done(std::unexpected(encoded.error()));
     return;
   }
-  Bytes frame = writer.take();
-  Node::LocalDone on_answer = [key = call.key, version,
+  // The frame lives until the response, because a Produce that takes turns still points into it.
+  const auto frame = std::make_shared<Bytes>(writer.take());
+  Node::LocalDone on_answer = [key = call.key, version, frame,
                                done = std::move(call.done)](std::span<const uint8_t> answer) {
     if (const auto parsed = decode_response_frame(answer, key, version)) {
       done(PeerAnswer{parsed->body, version});
@@ -23,8 +25,8 @@ void ask_here(Node& node, Caller* self, PeerCall call, int16_t version) {
       done(std::unexpected(parsed.error()));
     }
   };
-  self == nullptr ? node.call_here(frame, std::move(on_answer))
-                  : node.call_here(*self, frame, std::move(on_answer));
+  self == nullptr ? node.call_here(*frame, std::move(on_answer))
+                  : node.call_here(*self, *frame, std::move(on_answer));
 }
 
 }  // namespace kafka
