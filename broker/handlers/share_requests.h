@@ -15,7 +15,7 @@
 
 namespace kafka {
 
-// UNSUPPORTED_VERSION unless share.version is 1.
+// UNSUPPORTED_VERSION unless share.version is at least 1.
 Result<> check_share_groups_enabled(const Node& node);
 
 // The decoded request; nothing if it is malformed, or was refused because share groups are disabled.

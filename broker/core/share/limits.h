@@ -16,6 +16,9 @@ inline constexpr int64_t share_records_in_flight_max = 20'000;
 // What one ShareFetch reads from the logs, after its first batch.
 inline constexpr int32_t share_fetch_bytes_max = 8 << 20;
 
+// The dead letters in one Produce request. The next request has the rest.
+inline constexpr size_t dead_letters_at_once_max = 500;
+
 // The delivery state that one share coordinator keeps (core/coordinator/state_limit.h).
 inline constexpr size_t share_state_bytes_max = 64u << 20;
 // Ranges of offsets in the state of one share partition: its snapshot must fit into one record batch.

@@ -1,5 +1,5 @@
 // How a partition's leader delivers records to one share group: the broker's group.share.* settings,
-// and the group's own share.* configurations on top.
+// and the group's own configurations on top.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +22,9 @@ struct DeliverySettings {
   // share.auto.offset.reset; with neither of them the group starts from the end.
   bool from_earliest = false;
   std::optional<int64_t> from_age_ms = {};
+  // errors.deadletterqueue.topic.name. It is empty if the group has none, or share.version is 1.
+  std::string dead_letter_topic = {};
+  bool copies_into_dead_letters = false;  // errors.deadletterqueue.copy.record.enable
 
   DeliverySettings of_group(const MetadataImage& image, const std::string& group_id) const;
 };

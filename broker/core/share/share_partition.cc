@@ -40,7 +40,9 @@ SharePartition::SharePartition(int64_t start_offset, std::span<const StateBatch>
     extend_to(range.first_offset);
     Run& run = runs_[range.first_offset];
     run.state = static_cast<DeliveryState>(range.delivery_state);
-    run.state = run.is_finished() ? run.state : DeliveryState::Available;
+    if (!run.is_finished() && run.state != DeliveryState::Archiving) {
+      run.state = DeliveryState::Available;
+    }
     run.delivery_count = range.delivery_count;
     run.portion = range.last_offset - range.first_offset + 1;
     end_offset_ = range.last_offset + 1;
@@ -137,11 +139,15 @@ void SharePartition::archive(int64_t first, int64_t end) {
 }
 
 void SharePartition::advance_to(int64_t log_start_offset) {
-  if (log_start_offset <= start_offset_) {
+  int64_t start = log_start_offset;
+  for (auto run = runs_.begin(); run != runs_.end() && run->first < start; ++run) {
+    start = run->second.state == DeliveryState::Archiving ? run->first : start;
+  }
+  if (start <= start_offset_) {
     return;
   }
-  extend_to(log_start_offset);
-  const auto kept = split_at(log_start_offset);
+  extend_to(start);
+  const auto kept = split_at(start);
   runs_.erase(runs_.begin(), kept);
   changes_ += 1;
   tidy();
@@ -226,8 +232,10 @@ void SharePartition::apply(AcknowledgeType type, int64_t first, int64_t end, int
         release(run->second, settings);
         break;
       case AcknowledgeType::Gap:
-      case AcknowledgeType::Reject:
         settle(run->second, DeliveryState::Archived);
+        break;
+      case AcknowledgeType::Reject:
+        give_up(run->second, DeadLetter::Cause::Rejected, settings);
         break;
       case AcknowledgeType::Renew:
         run->second.locked_until_ms = now_ms + settings.lock_duration_ms;
@@ -238,11 +246,24 @@ void SharePartition::apply(AcknowledgeType type, int64_t first, int64_t end, int
 
 void SharePartition::release(Run& run, const DeliverySettings& settings) {
   const bool may_retry = run.delivery_count < settings.delivery_count_limit;
-  settle(run, may_retry ? DeliveryState::Available : DeliveryState::Archived);
+  if (may_retry) {
+    settle(run, DeliveryState::Available);
+  } else {
+    give_up(run, DeadLetter::Cause::DeliveryLimit, settings);
+  }
+}
+
+void SharePartition::give_up(Run& run, DeadLetter::Cause cause, const DeliverySettings& settings) {
+  if (settings.dead_letter_topic.empty()) {
+    return settle(run, DeliveryState::Archived);
+  }
+  settle(run, DeliveryState::Archiving);
+  run.cause = cause;
 }
 
 void SharePartition::settle(Run& run, DeliveryState state) {
   run.state = state;
+  run.cause.reset();
   run.holder.clear();
   run.locked_until_ms = no_deadline;
   run.change = changes_ + 1;  // tidy() counts it
@@ -272,6 +293,35 @@ int64_t SharePartition::next_lock_expiry_ms() const {
     earliest = std::min(earliest, run.locked_until_ms);
   }
   return earliest;
+}
+
+// ---- dead letters
+
+std::vector<DeadLetter> SharePartition::due_dead_letters(const DeliverySettings& settings) const {
+  std::vector<DeadLetter> due;
+  for (auto at = runs_.begin(); at != runs_.end(); ++at) {
+    const Run& run = at->second;
+    if (run.state != DeliveryState::Archiving || run.change > stored_changes_) {
+      continue;
+    }
+    // A new leader can only guess the cause.
+    const DeadLetter::Cause cause = run.cause.value_or(
+        run.delivery_count < settings.delivery_count_limit ? DeadLetter::Cause::Rejected
+                                                           : DeadLetter::Cause::DeliveryLimit);
+    for (int64_t offset = at->first; offset < end_of(at) && due.size() < dead_letters_at_once_max;
+         ++offset) {
+      due.push_back({offset, run.delivery_count, cause});
+    }
+  }
+  return due;
+}
+
+void SharePartition::finish_archiving(std::span<const DeadLetter> letters) {
+  for (const DeadLetter& letter : letters) {
+    split_at(letter.offset + 1);
+    settle(split_at(letter.offset)->second, DeliveryState::Archived);
+  }
+  tidy();
 }
 
 // ---- storing

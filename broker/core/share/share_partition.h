@@ -8,8 +8,10 @@
 //        release, the lock expires,                   reject, or a release after the
 //        or the member's session ends                 last allowed delivery
 //
-//            start offset                       end offset
-//   finished      |  in flight: any of the four states  |  never delivered
+// If the group has a dead-letter topic, such a record is first Archiving (dead_letters.h).
+//
+//            start offset              end offset
+//   finished      |  in flight: in any state  |  never delivered
 //
 // Rules:
 //   - One member at a time holds a record, and only that member can acknowledge it.
@@ -34,6 +36,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/core/share/dead_letters.h"
 #include "broker/core/share/settings.h"
 #include "broker/core/share/state.h"
 #include "protocol/api/78_share_fetch.h"
@@ -77,7 +80,8 @@ class SharePartition {
   void finish(const Acquisition& fetch);
   // The log has nothing to deliver in [first, end): it was compacted or aborted.
   void archive(int64_t first, int64_t end);
-  // Forgets the records that the log has deleted, even if a member holds them.
+  // Forgets the records that the log has deleted, even if a member holds them. It stops at a
+  // record that is Archiving.
   void advance_to(int64_t log_start_offset);
 
   // ---- finishing
@@ -87,6 +91,12 @@ class SharePartition {
   void release_all_of(std::string_view member_id, const DeliverySettings& settings);
   void expire_locks(int64_t now_ms, const DeliverySettings& settings);
   int64_t next_lock_expiry_ms() const;  // no_deadline: nothing is locked
+
+  // ---- dead letters
+  // The first records that the share coordinator has stored as Archiving, in the order of offsets.
+  std::vector<DeadLetter> due_dead_letters(const DeliverySettings& settings) const;
+  // Archives records whose dead letters are written, or have failed for good.
+  void finish_archiving(std::span<const DeadLetter> letters);
 
   // ---- storing; one write at a time
   struct Write {
@@ -108,8 +118,12 @@ class SharePartition {
     int64_t locked_until_ms = no_deadline;
     int64_t portion = 1;  // how many records its first delivery had
     uint64_t change = 0;  // the value of changes_ that the coordinator needs for it; 0: none
+    // Why it is Archiving. The share coordinator does not store that.
+    std::optional<DeadLetter::Cause> cause = {};
 
-    bool is_finished() const { return state >= DeliveryState::Acknowledged; }
+    bool is_finished() const {
+      return state == DeliveryState::Acknowledged || state == DeliveryState::Archived;
+    }
     friend bool operator==(const Run&, const Run&) = default;
   };
   using Runs = std::map<int64_t, Run>;  // by first offset; each ends where the next begins
@@ -124,6 +138,7 @@ class SharePartition {
   void apply(AcknowledgeType type, int64_t first, int64_t end, int64_t now_ms,
              const DeliverySettings& settings);
   void release(Run& run, const DeliverySettings& settings);
+  void give_up(Run& run, DeadLetter::Cause cause, const DeliverySettings& settings);
   void settle(Run& run, DeliveryState state);
   void tidy();
 

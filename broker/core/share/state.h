@@ -32,7 +32,13 @@ struct ShareKey {
   friend auto operator<=>(const ShareKey&, const ShareKey&) = default;
 };
 
-enum class DeliveryState : int8_t { Available = 0, Acquired = 1, Acknowledged = 2, Archived = 4 };
+enum class DeliveryState : int8_t {
+  Available = 0,
+  Acquired = 1,
+  Acknowledged = 2,
+  Archiving = 3,  // The record's dead letter may not be written yet (KIP-1191).
+  Archived = 4,
+};
 
 using ShareState = ShareSnapshotValue;
 using StateBatch = ShareState::StateBatch;

@@ -4,11 +4,15 @@
 
 #include "broker/core/purgatory.h"
 #include "broker/core/replica/replica_table.h"
+#include "broker/io/log_format.h"
+#include "broker/node/coordinators/dead_letter_writes.h"
 #include "broker/node/coordinators/share_state_calls.h"
 
 namespace kafka {
 
 namespace {
+
+constexpr std::string_view share_partition_logger = "kafka.server.share.SharePartition";
 
 // Clients do not know the share coordinator's own errors.
 Error error_for_member(const Error& error) {
@@ -70,6 +74,7 @@ void SharePartitions::on_read(const EntryPtr& entry, const Result<ReadShareState
   std::vector<StateBatch> stored;
   append_batches(stored, answer->state_batches);
   entry->share->emplace(*start, stored);
+  begin_dead_letters(entry);
 }
 
 // ---- changes
@@ -130,7 +135,7 @@ void SharePartitions::look_after(const EntryPtr& entry) {
       write(entry);
     }
   }
-  if (!entry->is_writing && !sessions_.has_group(entry->key.group_id)) {
+  if (!entry->is_writing && entry->letters.empty() && !sessions_.has_group(entry->key.group_id)) {
     drop(entry, {ErrorCode::ShareSessionNotFound});
   }
 }
@@ -159,6 +164,7 @@ void SharePartitions::write(const EntryPtr& entry) {
         }
         wake_fetches(*entry);
         if (!entry->is_dropped) {
+          begin_dead_letters(entry);
           look_after(entry);
         }
       });
@@ -181,6 +187,50 @@ void SharePartitions::arm(const EntryPtr& entry) {
 
 void SharePartitions::wake_fetches(const Entry& entry) {
   node_.purgatory().moved(entry.key.partition);
+}
+
+// ---- dead letters
+
+// Letters become due when the state is read or stored. One request is under way at a time.
+void SharePartitions::begin_dead_letters(const EntryPtr& entry) {
+  if (entry->letters.empty()) {
+    entry->letters = entry->loaded()->due_dead_letters(settings_of(entry->key.group_id));
+    if (!entry->letters.empty()) {
+      send_dead_letters(entry, 0, 1);
+    }
+  }
+}
+
+void SharePartitions::send_dead_letters(const EntryPtr& entry, int64_t pause_ms, int attempt) {
+  node_.run_at(node_.now_ms() + pause_ms, [this, entry, attempt] {
+    if (!entry->is_dropped) {
+      write_dead_letters(node_, entry->key, entry->letters, settings_of(entry->key.group_id),
+                         [this, entry, attempt](size_t count, const Result<>& outcome) {
+                           on_dead_letters(entry, attempt, count, outcome);
+                         });
+    }
+  });
+}
+
+void SharePartitions::on_dead_letters(const EntryPtr& entry, int attempt, size_t count,
+                                      const Result<>& outcome) {
+  if (entry->is_dropped) {
+    return;  // The stored state is Archiving, so whoever loads it writes the letters again.
+  }
+  const auto tried = std::span(entry->letters).first(count);
+  if (!outcome) {
+    if (const auto pause_ms = dead_letter_backoff_ms(outcome.error().code, attempt)) {
+      return send_dead_letters(entry, *pause_ms, attempt + 1);
+    }
+    log_error(share_partition_logger,
+              "Share partition {} loses the dead letters of {} records from offset {}: {} {}",
+              entry->key.text(), count, tried.front().offset, kafka::name(outcome.error().code),
+              outcome.error().message);
+  }
+  entry->loaded()->finish_archiving(tried);
+  entry->letters.clear();
+  begin_dead_letters(entry);
+  look_after(entry);
 }
 
 // ---- dropping

@@ -1,10 +1,10 @@
 // SharePartitions: the share partitions that this broker leads (core/share/share_partition.h), with
-// their sessions. It reads their state from the share coordinators, writes their changes back, and lets
-// their locks expire.
+// their sessions. It reads their state from the share coordinators, writes their changes back, lets
+// their locks expire, and sends their dead letters.
 //
 // A share partition is loaded by its first fetch. It is dropped when the partition's leader changes, when
-// its coordinator fences this broker, and when the group's last session here has ended. The last of
-// these lets an administrator's new start offset take effect.
+// its coordinator fences this broker, and when the group's last session here and its writes have ended.
+// The last of these lets an administrator's new start offset take effect.
 //
 // Fetches that wait are tried again through the purgatory key of the partition.
 // Apache Kafka: SharePartitionManager. Thread: the core thread. Note: notes/share_groups.md
@@ -65,6 +65,7 @@ class SharePartitions : public PartitionListener {
     bool knows_start = true;  // false: its coordinator has no start offset yet
     bool is_writing = false;
     bool is_dropped = false;
+    std::vector<DeadLetter> letters = {};  // The dead letters that are being written.
     std::vector<Done> waiting = {};  // for the next write
     TimerId timer = 0;
     int64_t timer_ms = no_deadline;
@@ -76,6 +77,9 @@ class SharePartitions : public PartitionListener {
   void on_read(const EntryPtr& entry, const Result<ReadShareState::Answer>& answer);
   void look_after(const EntryPtr& entry);
   void write(const EntryPtr& entry);
+  void begin_dead_letters(const EntryPtr& entry);
+  void send_dead_letters(const EntryPtr& entry, int64_t pause_ms, int attempt);
+  void on_dead_letters(const EntryPtr& entry, int attempt, size_t count, const Result<>& outcome);
   void arm(const EntryPtr& entry);
   void drop(EntryPtr entry, const Error& why);
   void drop_all_of(const TopicIdPartition& first, int32_t last_index);

@@ -107,6 +107,11 @@ void auto_create_topic(Node& node, const std::string& name, std::function<void(R
   create_on_demand(node, nullptr, auto_created_topic(name, node.config()), std::move(done));
 }
 
+void auto_create_described_topic(Node& node, const CreatableTopic& topic,
+                                 std::function<void(Result<>)> done) {
+  create_on_demand(node, nullptr, topic, std::move(done));
+}
+
 void create_internal_topics(Node& node, const std::vector<InternalTopic>& topics) {
   for (const InternalTopic& wanted : topics) {
     const std::string& name = wanted.topic.name;

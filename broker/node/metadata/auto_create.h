@@ -26,6 +26,10 @@ struct InternalTopic;
 void auto_create_topic(Node& node, const std::string& name,
                        std::function<void(Result<>)> done = {});
 
+// The same for a topic that the caller describes in full.
+void auto_create_described_topic(Node& node, const CreateTopicsRequest::CreatableTopic& topic,
+                                 std::function<void(Result<>)> done);
+
 // The same for topics that a client named, and with its rights. At most so many are on their way at a time; a client asks
 // again until its topics exist, and then the next ones come into being.
 inline constexpr size_t topics_on_demand_max = 100;

@@ -76,6 +76,62 @@ TEST_F(SharedPartition, AHugeBatchIsAcquiredInParts) {
   EXPECT_EQ(share_.next_available(0, {}), std::nullopt);
 }
 
+class DeadLetterPartition : public SharedPartition {
+ protected:
+  using Letters = std::vector<DeadLetter>;
+  using enum DeadLetter::Cause;
+
+  void acknowledge(int64_t first, int64_t last, AcknowledgeType type) {
+    const std::vector<Acknowledgement> ranges{{first, last, {static_cast<int8_t>(type)}}};
+    ASSERT_TRUE(share_.acknowledge("a", ranges, 0, settings_));
+  }
+  void store() { share_.stored(share_.next_write().changes); }
+
+  DeliverySettings settings_{.delivery_count_limit = 1, .dead_letter_topic = "dlq.t"};
+};
+
+TEST_F(DeadLetterPartition, ALetterIsDueOnceItsRecordIsStoredAsArchiving) {
+  take("a", 0, 4);
+  acknowledge(0, 0, AcknowledgeType::Reject);
+  acknowledge(1, 1, AcknowledgeType::Release);
+  acknowledge(2, 2, AcknowledgeType::Gap);
+  share_.expire_locks(INT32_MAX, settings_);
+  EXPECT_EQ(share_.due_dead_letters(settings_), Letters());
+  EXPECT_EQ(share_.next_write().finished_count, 1);
+  store();
+  const Letters due = share_.due_dead_letters(settings_);
+  ASSERT_EQ(due, (Letters{{0, 1, Rejected}, {1, 1, DeliveryLimit}, {3, 1, DeliveryLimit}}));
+  EXPECT_EQ(share_.start_offset(), 0);
+  EXPECT_EQ(take("b", 0, 4), Acquired());
+
+  share_.finish_archiving(std::span(due).first(2));
+  EXPECT_EQ(share_.next_write().batches, (Ranges{{0, 1, 4, 1}}));
+  store();
+  EXPECT_EQ(share_.start_offset(), 3);
+  EXPECT_EQ(share_.due_dead_letters(settings_), Letters{due.back()});
+}
+
+TEST_F(DeadLetterPartition, ANewLeaderWritesTheLettersAgainAndGuessesTheirCause) {
+  share_ = SharePartition(0, Ranges{{0, 0, 3, 1}, {1, 1, 3, 5}});
+  EXPECT_EQ(share_.start_offset(), 0);
+  EXPECT_EQ(share_.due_dead_letters({}), (Letters{{0, 1, Rejected}, {1, 5, DeliveryLimit}}));
+  EXPECT_EQ(take("a", 0, 3), (Acquired{{2, 2, 1}}));
+}
+
+TEST_F(DeadLetterPartition, ADeletedRecordStillGetsItsLetter) {
+  share_ = SharePartition(0, Ranges{{4, 4, 3, 1}});
+  share_.advance_to(100);
+  EXPECT_EQ(share_.start_offset(), 4);
+  share_.finish_archiving(share_.due_dead_letters(settings_));
+  share_.advance_to(100);
+  EXPECT_EQ(share_.start_offset(), 100);
+}
+
+TEST_F(DeadLetterPartition, ALongRangeIsWrittenInParts) {
+  share_ = SharePartition(0, Ranges{{0, 1'000'000, 3, 1}});
+  EXPECT_EQ(share_.due_dead_letters(settings_).size(), dead_letters_at_once_max);
+}
+
 TEST(ShareSessions, AConnectionWithManySessionsGivesWay) {
   ShareSessions sessions(3);
   for (const char* member : {"a", "b", "c"}) {

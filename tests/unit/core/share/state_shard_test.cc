@@ -76,7 +76,8 @@ TEST_F(ShareStates, ALateWriteDoesNotLowerTheCountOfFinishedRecords) {
     commit(ask<WriteShareState>(
         {.state_epoch = 2, .start_offset = 10, .delivery_complete_count = count}));
   }
-  EXPECT_EQ(answer_in<SummarizeShareState>(ask<SummarizeShareState>({})).delivery_complete_count, 7);
+  const auto summary = answer_in<SummarizeShareState>(ask<SummarizeShareState>({}));
+  EXPECT_EQ(summary.delivery_complete_count, 7);
 }
 
 TEST_F(ShareStates, ANewLeaderGetsTheWriteBeforeItsReadAndFencesTheOneAfterIt) {
