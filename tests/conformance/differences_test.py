@@ -47,6 +47,15 @@ def test_a_produce_that_names_a_partition_twice(broker):
     assert values_in(client, topic) == ([b"first", b"second"] if broker.name == "kraftlab" else [b"second"])
 
 
+def test_a_second_batch_that_reaches_an_empty_partition_first(broker):
+    client = RawProducer(broker)
+    topic = new_topic(client)
+    _, producer = client.init(None)
+    errors = [client.produce(topic, batch([b"%d" % number], producer, number))["ErrorCode"] for number in (1, 0, 1)]
+    expected = ([45, 0, 0], [b"0", b"1"]) if broker.name == "kraftlab" else ([0, 45, 0], [b"1"])
+    assert (errors, values_in(client, topic)) == expected
+
+
 def test_the_size_of_an_active_index(broker):
     client = RawProducer(broker)
     topic = new_topic(client)

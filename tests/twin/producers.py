@@ -6,7 +6,7 @@ import time
 
 from twin import batches
 from twin.history import HOUR_MS
-from twin.session import wait
+from twin.session import LATEST, wait
 
 # The request versions of three generations of clients. v1 knows TRANSACTION_ABORTABLE. v2 leaves it to the broker
 # to add partitions, and gets a new epoch with each transaction (KIP-890).
@@ -131,6 +131,9 @@ class Producers:
         before_restart = {(*place, batches.numbers(old)) for *place, old, starts in one.sent if starts < self.restarts}
         if one.id >= 0 and (topic, partition, batches.numbers(batch)) in before_restart:
             return  # left to retry(), which knows that the brokers may answer differently
+        ends = (self.session.offset(topic, partition + number, LATEST) for number in range(partitions))
+        if one.id >= 0 and sequence > 0 and 0 in ends:
+            return  # Apache Kafka 4.4.0 would store it (KAFKA-15591), and the logs would differ from here on
         one.sent.append((topic, partition, batch, self.restarts))
         if self.send(one, topic, partition, batch, acks=acks, partitions=partitions) == 0:
             one.sequences[topic, partition] = sequence + len(records)

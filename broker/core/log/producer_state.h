@@ -9,7 +9,8 @@
 //      60..     epoch 3     a gap: OUT_OF_ORDER_SEQUENCE_NUMBER; so is a duplicate older than 5
 //      any      epoch 2     fenced: INVALID_PRODUCER_EPOCH
 //      0..      epoch 4     the producer has a new epoch: it starts at 0, else OUT_OF_ORDER...
-//      any, unknown id      appended as it is: retention may have deleted the producer's past
+//      any, unknown id      appended as it is: retention may have deleted the producer's past.
+//                           A log that never had a record accepts only 0 (KAFKA-15591)
 //    The sequence after 2^31-1 is 0. Coordinators write without sequences; only the epoch counts.
 //
 // The first transactional batch of a producer opens a transaction here, and a marker ends it. Until then
@@ -89,10 +90,11 @@ class ProducerStates {
 
   // Checks a batch before the leader appends it. Returns the original batch if it is a duplicate, an
   // error, or nullopt: append it, then call update(). Batches without producer id are always accepted.
-  // `pending`: the verification of this producer, if there is one.
+  // `pending`: the verification of this producer, if there is one. `starts_log`: the batch would get
+  // offset 0.
   Result<std::optional<AppendedBatch>> check(
       const BatchView& batch, const AppendTerms& terms = {},
-      const Verifications::Verification* pending = nullptr) const;
+      const Verifications::Verification* pending = nullptr, bool starts_log = false) const;
 
   // Whether the producer, with this epoch, has a transaction open here.
   // INVALID_PRODUCER_EPOCH if the epoch is over.
