@@ -59,8 +59,15 @@ Result<AppendInfo> Log::append_as_leader(std::span<uint8_t> batches, int32_t lea
   if (appending_.empty()) {
     return info;
   }
+  // Only the leader refuses this: a follower must copy what was stored under a larger segment.bytes.
+  const auto bytes = static_cast<int64_t>(batches.size());
+  if (bytes > config_->segment_bytes) {
+    return fail(ErrorCode::RecordListTooLarge,
+                fmt::format("{} bytes in one request, a segment may have {}", bytes,
+                            config_->segment_bytes));
+  }
   // As in Apache Kafka, the log rolls for a refused or repeated batch, too.
-  TRY(make_room(static_cast<int64_t>(batches.size()), max_timestamp, next_offset - 1, now_ms));
+  TRY(make_room(bytes, max_timestamp, next_offset - 1, now_ms));
   const auto original = TRY(verdict);
   if (!original) {
     return append_checked(batches, info, now_ms);
@@ -215,11 +222,6 @@ static int64_t roll_jitter_ms(const LogConfig& config, const std::string& direct
 }
 
 Result<> Log::make_room(int64_t bytes, int64_t max_timestamp, int64_t last_offset, int64_t now_ms) {
-  if (bytes > config_->segment_bytes) {
-    return fail(ErrorCode::RecordListTooLarge,
-                fmt::format("{} bytes in one request, a segment may have {}", bytes,
-                            config_->segment_bytes));
-  }
   Segment& active = *segments_.back();
   const bool offsets_fit = last_offset - active.base_offset() <= INT32_MAX;
   if (active.size() == 0) {

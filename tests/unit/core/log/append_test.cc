@@ -174,6 +174,18 @@ TEST_F(AppendTest, ASetLargerThanASegmentIsRefused) {
             ErrorCode::RecordListTooLarge);
 }
 
+TEST_F(AppendTest, AFollowerCopiesBatchesThatAreLargerThanASegment) {
+  config_->segment_bytes = 400;
+  create();
+  for (int64_t offset = 0; offset < 2; ++offset) {
+    const Bytes batch = make_batch({.value_bytes = 400, .base_offset = offset, .leader_epoch = 0});
+    value_of(log_->append_as_follower(batch, now));
+  }
+  EXPECT_TRUE(files_.exists(file(1, ".log")));
+  kill_and_reopen();
+  EXPECT_EQ(offsets(), (std::vector<int64_t>{0, 1}));
+}
+
 TEST_F(AppendTest, ASegmentRollsByTheTimeOfItsRecords) {
   config_->segment_ms = 1000;
   create();
