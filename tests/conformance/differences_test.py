@@ -10,10 +10,10 @@ import pytest
 
 from support import clusters, nodes
 from support.clusters import wait_until
-from support.producers import RawProducer, batch, error_codes
+from support.producers import TRANSACTION_KEY, RawProducer, batch, error_codes
 from support.share_groups import ACCEPT, QUICK, Queue
 
-COORDINATOR_NOT_AVAILABLE = 15
+COORDINATOR_NOT_AVAILABLE, INVALID_TXN_STATE, PRODUCER_FENCED = 15, 48, 90
 
 
 @pytest.fixture(scope="module", params=[nodes.Kraftlab, nodes.ApacheKafka], ids=["kraftlab", "kafka"])
@@ -54,6 +54,18 @@ def test_a_second_batch_that_reaches_an_empty_partition_first(broker):
     errors = [client.produce(topic, batch([b"%d" % number], producer, number))["ErrorCode"] for number in (1, 0, 1)]
     expected = ([45, 0, 0], [b"0", b"1"]) if broker.name == "kraftlab" else ([0, 45, 0], [b"1"])
     assert (errors, values_in(client, topic)) == expected
+
+
+def test_a_commit_after_the_transaction_was_aborted(broker):
+    client = RawProducer(broker)
+    topic = new_topic(client)
+    client.find_coordinator(TRANSACTION_KEY, topic)
+    _, producer = client.init(topic)
+    assert client.add(topic, producer, topic, 5) == 0
+    assert client.end(topic, producer, commit=False)[0] == 0
+    wait_until(lambda: client.describe(topic)["TransactionState"] == "CompleteAbort", "the markers are written")
+    error, _ = client.end(topic, producer, commit=True)
+    assert error == (PRODUCER_FENCED if broker.name == "kraftlab" else INVALID_TXN_STATE)
 
 
 def test_the_size_of_an_active_index(broker):

@@ -180,6 +180,13 @@ STATES = {
 LEVELS = {2: list(STATES), 1: ["timed out, old client", "fenced"], 0: ["open, old client", "timed out, old client"]}
 
 
+def is_commit_after_abort(subject, request, claim):
+    """Apache Kafka 4.4.0 returns INVALID_TXN_STATE for these (KAFKA-20785). differences_test.py has the case."""
+    before_new_id = (claim.epoch, subject.current.epoch) == (LAST_EPOCH, 0)
+    is_behind = before_new_id or claim == Identity(subject.current.id, subject.current.epoch - 1)
+    return request == "commit v5" and subject.state[0] == "CompleteAbort" and is_behind
+
+
 def play(broker, requests, kind, state):
     """What each row of one state shows, and the ids that it used."""
     rows, subjects = {}, [Subject(broker, kind, state)]
@@ -189,6 +196,8 @@ def play(broker, requests, kind, state):
             subject = subjects[-1]
             claim = subject.claims[index]
             if subject.times_out and request in OPEN_AND_WRITE and claim == subject.current:
+                continue
+            if is_commit_after_abort(subject, request, claim):
                 continue
             row = f"{request} as {subject.name_of(claim.id)}, epoch {claim.epoch}"
             rows[row] = [subject.state, subject.send(request, claim)]

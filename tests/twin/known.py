@@ -10,7 +10,7 @@ from typing import NamedTuple
 from twin.compare import Difference
 from twin.groups import MIXED
 
-OUT_OF_ORDER_SEQUENCE = 45
+OUT_OF_ORDER_SEQUENCE, INVALID_TXN_STATE, PRODUCER_FENCED = 45, 48, 90
 
 
 class Known(NamedTuple):
@@ -42,9 +42,9 @@ def is_assignment_after_downgrade(difference):
     )
 
 
-def is_topic_id_in_transaction(difference):
-    is_missing = (difference.kind, difference.field, difference.theirs) == ("OffsetCommit record", "topicId", None)
-    return is_missing and "transactional" in difference.their_fields["flags"]
+def is_commit_after_abort(difference):
+    errors = (difference.ours, difference.theirs)
+    return (difference.kind, difference.field) == ("EndTxn", "error") and errors == (PRODUCER_FENCED, INVALID_TXN_STATE)
 
 
 KNOWN = (
@@ -68,10 +68,10 @@ KNOWN = (
         is_assignment_after_downgrade,
     ),
     Known(
-        "the topic's id in an offset of a transaction",
-        "TxnOffsetCommit names topics, and Apache Kafka stores no id for them. kraftlab's broker looks the id up, as "
-        "both do for OffsetCommit, so that a new topic of that name does not inherit the offset.",
-        is_topic_id_in_transaction,
+        "a commit after the transaction was aborted",
+        "Apache Kafka 4.4.0 returns INVALID_TXN_STATE, from which no client recovers. kraftlab's broker returns "
+        "PRODUCER_FENCED, as Apache Kafka does since KAFKA-20785.",
+        is_commit_after_abort,
     ),
 )
 

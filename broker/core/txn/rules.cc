@@ -114,6 +114,7 @@ TransactionRuling rule_end_without_bump(const Transaction& transaction,
 //   Ongoing          decided               fenced
 //   Empty            abort: decided        fenced
 //   Complete...      abort: decided        the same outcome: None, and who goes on
+//                                          a commit after an abort: fenced
 //
 // Whatever is not in the table is INVALID_TXN_STATE. An abort of nothing is valid: the client cannot
 // know whether its first partition was added before an error. After a timeout, the producer's own
@@ -143,7 +144,8 @@ TransactionRuling rule_end_with_bump(const Transaction& transaction,
     return answer_if_current(transaction, ErrorCode::InvalidTxnState);
   }
   if (!agrees(transaction, request.commit)) {  // the outcome of an earlier epoch never changes
-    return answer(ErrorCode::InvalidTxnState);
+    // A commit meets an abort if the transaction has timed out. Clients recover from being fenced.
+    return answer(request.commit ? ErrorCode::ProducerFenced : ErrorCode::InvalidTxnState);
   }
   return {.producer = transaction.producer()};
 }
