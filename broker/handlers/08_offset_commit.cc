@@ -104,7 +104,7 @@ Task commit_in_turns(Node& node, Access access, KnownOffsets job, CommitOffsets 
   if (offsets > offsets_per_commit_max) {
     for (const auto& topic : std::exchange(known, {})) {
       co_await node.turns().pause();
-      refuse_commit(response, topic, ErrorCode::UnknownServerError);
+      refuse_commit(response, topic, ErrorCode::InvalidCommitOffsetSize);
     }
   }
   request.topics = std::move(known);

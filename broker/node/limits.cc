@@ -140,7 +140,7 @@ constexpr Limit table[] = {
      "OFFSET_METADATA_TOO_LARGE", "the same"},
     {"groups that one request deletes", groups_per_deletion_max, number, "",
      "COORDINATOR_LOAD_IN_PROGRESS for the others: clients retry.", "no limit"},
-    {"offsets in one commit", offsets_per_commit_max, number, "", "UNKNOWN_SERVER_ERROR",
+    {"offsets in one commit", offsets_per_commit_max, number, "", "INVALID_COMMIT_OFFSET_SIZE",
      "limited by max.message.bytes alone"},
 
     // --- share groups

@@ -2,7 +2,7 @@
 
 namespace kafka {
 
-ErrorCode append_error_for_client(ErrorCode error) {
+ErrorCode append_error_for_client(ErrorCode error, ErrorCode too_large_error) {
   switch (error) {
     case ErrorCode::UnknownTopicOrPartition:
     case ErrorCode::NotEnoughReplicas:
@@ -14,6 +14,7 @@ ErrorCode append_error_for_client(ErrorCode error) {
       return ErrorCode::NotCoordinator;
     case ErrorCode::MessageTooLarge:
     case ErrorCode::RecordListTooLarge:
+      return too_large_error;
     case ErrorCode::InvalidFetchSize:
       return ErrorCode::UnknownServerError;
     default:

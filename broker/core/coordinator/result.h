@@ -43,6 +43,7 @@ struct CoordinatorResult {
   // The records may take several batches, if max.message.bytes demands it. After a failover, the
   // next coordinator may then have only the first of them.
   bool is_divisible = false;
+  ErrorCode too_large_error = ErrorCode::UnknownServerError;  // if the log refuses the batch's size
 };
 
 // The driver encodes an append's records, and the shard applies them later: they share one list.
@@ -80,6 +81,6 @@ struct KeyAndValue {
 
 // Turns the error of an append into one that a coordinator's clients understand: they look for the
 // coordinator again, or retry.
-ErrorCode append_error_for_client(ErrorCode error);
+ErrorCode append_error_for_client(ErrorCode error, ErrorCode too_large_error);
 
 }  // namespace kafka

@@ -203,7 +203,7 @@ void CoordinatorRuntime<Shard>::appended(const Append& append, ErrorCode error, 
   }
   Shard& shard = *at->second;
   auto decision = std::move(shard.under_way_.extract(append.token).mapped());
-  error = append_error_for_client(error);
+  error = append_error_for_client(error, decision.too_large_error);
   if (error == ErrorCode::None) {
     for (const auto& record : *decision.records) {
       if (decision.transaction) {
@@ -237,7 +237,8 @@ void CoordinatorRuntime<Shard>::timed_out(int32_t partition, uint64_t token, Tim
   }
   Shard& shard = *shards_.at(partition);
   auto& decision = shard.under_way_.at(token);
-  const ErrorCode error = append_error_for_client(ErrorCode::RequestTimedOut);
+  const ErrorCode error =
+      append_error_for_client(ErrorCode::RequestTimedOut, decision.too_large_error);
   if (auto reply = std::exchange(decision.reply, std::nullopt)) {
     Shard::set_error(reply->response, error);
     out.reply(std::move(*reply));

@@ -51,6 +51,7 @@ class CoordinatorShard {
     std::optional<Reply> reply;
     Purpose purpose;
     std::optional<OpenTransaction> transaction;
+    ErrorCode too_large_error;
   };
 
   CoordinatorShard() = default;
@@ -131,8 +132,9 @@ void CoordinatorShard<Output, Purpose>::append(Decision decision, Output& out) {
                          .records = records,
                          .transaction = decision.transaction,
                          .is_divisible = decision.is_divisible});
-  under_way_.emplace(token, UnderWay{records, std::move(decision.reply),
-                                     std::move(decision.purpose), decision.transaction});
+  under_way_.emplace(token,
+                     UnderWay{records, std::move(decision.reply), std::move(decision.purpose),
+                              decision.transaction, decision.too_large_error});
 }
 
 }  // namespace kafka

@@ -69,6 +69,7 @@ void GroupShard::commit_offsets(const OffsetCommitRequest& request, OffsetCommit
   Decision decision;
   decision.purpose.from = by.from;
   decision.transaction = by.transaction;
+  decision.too_large_error = ErrorCode::InvalidCommitOffsetSize;
   decision.records.reserve(error == ErrorCode::None ? offsets_in(request) : 0);
   TopicsOf topics(response, request.topics.size());
   for (const auto& topic : request.topics) {

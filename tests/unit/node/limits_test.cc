@@ -487,7 +487,7 @@ class LimitsTest : public ShareLimits {
     };
     EXPECT_EQ(commit(), ErrorCode::None);
     request.topics[0].partitions.push_back({0, 7});
-    EXPECT_EQ(commit(), ErrorCode::UnknownServerError);
+    EXPECT_EQ(commit(), ErrorCode::InvalidCommitOffsetSize);
   }
 
   void groups() {

@@ -187,7 +187,8 @@ TEST_F(GroupDoor, ErrorsOfALogBecomeErrorsOfACoordinator) {
   EXPECT_EQ(commit_with(ErrorCode::RequestTimedOut), ErrorCode::CoordinatorNotAvailable);
   EXPECT_EQ(commit_with(ErrorCode::NotLeaderOrFollower), ErrorCode::NotCoordinator);
   EXPECT_EQ(commit_with(ErrorCode::KafkaStorageError), ErrorCode::NotCoordinator);
-  EXPECT_EQ(commit_with(ErrorCode::MessageTooLarge), ErrorCode::UnknownServerError);
+  EXPECT_EQ(commit_with(ErrorCode::MessageTooLarge), ErrorCode::InvalidCommitOffsetSize);
+  EXPECT_EQ(commit_with(ErrorCode::RecordListTooLarge), ErrorCode::InvalidCommitOffsetSize);
   EXPECT_EQ(commit_with(ErrorCode::None), ErrorCode::None);
 }
 
