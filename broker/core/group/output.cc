@@ -12,6 +12,13 @@ void fit(JoinGroupResponse& response, int16_t version) {
   }
 }
 
+// Java's poll() throws at COORDINATOR_LOAD_IN_PROGRESS in this response (KAFKA-21468).
+void fit(SyncGroupResponse& response, int16_t /*version*/) {
+  if (response.error_code == static_cast<int16_t>(ErrorCode::CoordinatorLoadInProgress)) {
+    response.error_code = static_cast<int16_t>(ErrorCode::RebalanceInProgress);
+  }
+}
+
 // Before v3 one member left at a time, and its error was the whole answer.
 void fit(LeaveGroupResponse& response, int16_t version) {
   if (version >= 3) {

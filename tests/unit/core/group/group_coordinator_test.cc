@@ -144,6 +144,14 @@ TEST_F(GroupDoor, WhileLoadingOnlyHeartbeatsAreAnsweredWell) {
   EXPECT_EQ(error_of(join(join_request())), ErrorCode::MemberIdRequired);
 }
 
+TEST_F(GroupDoor, WhileLoadingASyncGroupIsToldToRejoin) {
+  GroupOutput none;
+  coordinator.begin_loading(0, 6, none);
+  const GroupOutput output = coordinator.sync({.group_id = "g"}, in_version(4), TimeMs{});
+  EXPECT_EQ(std::get<SyncGroupResponse>(output.replies.at(0).response).error_code,
+            static_cast<int16_t>(ErrorCode::RebalanceInProgress));
+}
+
 TEST_F(GroupDoor, ASessionBeginsWhenTheLoadingEnds) {
   GroupMetadataValue stored{.protocol_type = "consumer", .generation = 1};
   stored.members.push_back({.member_id = "m", .session_timeout = 10'000});
