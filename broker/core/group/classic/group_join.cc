@@ -23,7 +23,8 @@ void Group::join(const JoinGroupRequest& request, const Joiner& joiner, TimeMs n
   };
   if (!has_room_for(request.member_id)) {
     remove_member(request.member_id, effects);
-    return refuse("", ErrorCode::GroupMaxSizeReached);
+    refuse("", ErrorCode::GroupMaxSizeReached);
+    return complete_join_if_all_came(now_ms, effects);  // The others may have waited only for it.
   }
   if (is(GroupState::Dead)) {
     return refuse(request.member_id, ErrorCode::CoordinatorNotAvailable);
