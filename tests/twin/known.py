@@ -8,7 +8,6 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from twin.compare import Difference
-from twin.groups import MIXED
 
 OUT_OF_ORDER_SEQUENCE, INVALID_TXN_STATE, PRODUCER_FENCED = 45, 48, 90
 
@@ -31,13 +30,14 @@ def is_stable_offset_below_start(difference):
     return (is_latest or is_stable) and 0 <= difference.theirs < difference.ours == difference.our_fields["log_start"]
 
 
-def is_assignment_after_downgrade(difference):
+def is_assignment_in_rebalance(difference):
     def without_assignments(members):
         return [member | {"MemberAssignment": None} for member in members]
 
     return (
-        (difference.kind, difference.subject, difference.field) == ("DescribeGroups", MIXED, "Members")
+        (difference.kind, difference.field) == ("DescribeGroups", "Members")
         and difference.their_fields["GroupState"] in ("PreparingRebalance", "CompletingRebalance")
+        and not any(member["MemberAssignment"] for member in difference.ours)
         and without_assignments(difference.ours) == without_assignments(difference.theirs)
     )
 
@@ -62,10 +62,10 @@ KNOWN = (
         is_stable_offset_below_start,
     ),
     Known(
-        "a member's assignment between a downgrade and the next rebalance",
-        "Apache Kafka gives each member of a downgraded group its target assignment, which may have partitions that "
-        "another member still reads. kraftlab's broker gives each member the partitions that it owns.",
-        is_assignment_after_downgrade,
+        "a member's assignment during a rebalance",
+        "Apache Kafka 4.4.0 describes the partitions of the last generation, which the member may have given up. "
+        "kraftlab's broker describes none, as Apache Kafka does since KAFKA-21648.",
+        is_assignment_in_rebalance,
     ),
     Known(
         "a commit after the transaction was aborted",

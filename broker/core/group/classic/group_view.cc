@@ -91,10 +91,10 @@ DescribeGroupsResponse::DescribedGroup Group::describe() const {
     shown.group_instance_id = member->instance_id;
     shown.client_id = member->client_id;
     shown.client_host = member->client_host;
-    shown.member_assignment = member->assignment;
-    const Bytes* metadata = member->metadata(described.protocol_data);
-    if (is(GroupState::Stable) && metadata != nullptr) {
-      shown.member_metadata = *metadata;
+    if (is(GroupState::Stable)) {  // In a rebalance, the member may have given up its partitions.
+      const Bytes* metadata = member->metadata(described.protocol_data);
+      shown.member_metadata = metadata != nullptr ? *metadata : Bytes();
+      shown.member_assignment = member->assignment;
     }
     described.members.push_back(std::move(shown));
   }
