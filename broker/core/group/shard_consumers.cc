@@ -74,7 +74,7 @@ void GroupShard::consumer_heartbeat(const ConsumerGroupHeartbeatRequest& request
     const Group& classic = *known->group.classic();
     around.needs_new_epoch =
         !classic.is(GroupState::Empty) &&
-        (!classic.is(GroupState::Stable) || has_unowned_partition(*fresh, around.image));
+        (!classic.is(GroupState::Stable) || has_unassigned_partition(*fresh, around.image));
   }
   auto decided = decide_heartbeat(existing != nullptr ? *existing : *fresh, request,
                                   joiner.client_id, joiner.client_host, around);

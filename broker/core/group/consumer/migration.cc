@@ -17,11 +17,24 @@ std::unexpected<Error> must_stay(const Group& group, std::string_view why) {
                                               " to consumer group because " + std::string(why));
 }
 
+// Leaves out the partitions that do not exist.
+OwnedPartitions existing_partitions(const auto& topics, int32_t epoch, const MetadataImage& image) {
+  OwnedPartitions owned;
+  for (const auto& topic : topics) {
+    const TopicImage* known = image.topic(topic.topic);
+    for (const int32_t partition : topic.partitions) {
+      if (known != nullptr && known->partition(partition) != nullptr) {
+        owned[known->id][partition] = epoch;
+      }
+    }
+  }
+  return owned;
+}
+
 Result<OwnedPartitions> assigned_to(const Group& group, const Member& member,
                                     const MetadataImage& image) {
-  OwnedPartitions owned;
   if (member.assignment.empty()) {  // it has joined, and not synced yet
-    return owned;
+    return OwnedPartitions();
   }
   const auto assignment = decode_assignment(member.assignment);
   if (!assignment) {
@@ -32,20 +45,17 @@ Result<OwnedPartitions> assigned_to(const Group& group, const Member& member,
                      "an unsupported custom assignor is in use. Please refer to the documentation "
                      "or switch to a default assignor before re-attempting the upgrade.");
   }
-  for (const auto& topic : assignment->assigned_partitions) {
-    const TopicImage* known = image.topic(topic.topic);
-    for (const int32_t partition : topic.partitions) {
-      if (known != nullptr && partition >= 0) {
-        owned[known->id][partition] = group.generation();
-      }
-    }
-  }
-  return owned;
+  return existing_partitions(assignment->assigned_partitions, group.generation(), image);
 }
 
+// The partitions that the member's JoinGroup reports are in `revoking`, until keep_moving_partitions().
 Result<ConsumerMember> upgraded(const Group& group, const Member& member,
                                 const MetadataImage& image) {
-  const auto subscription = decode_subscription(member.protocols.front().metadata);
+  // The member's next SyncGroup names the elected protocol, and is checked against the first one.
+  GroupProtocols protocols = member.protocols;
+  std::ranges::stable_partition(
+      protocols, [&](const auto& protocol) { return protocol.name == group.protocol_name(); });
+  const auto subscription = decode_subscription(protocols.front().metadata);
   if (!subscription) {
     return must_stay(group, "the embedded consumer protocol is malformed.");
   }
@@ -53,6 +63,7 @@ Result<ConsumerMember> upgraded(const Group& group, const Member& member,
   made.epoch = made.previous_epoch = group.generation();
   auto owned = TRY(assigned_to(group, member, image));
   made.assigned = std::move(owned);
+  made.revoking = existing_partitions(subscription->owned_partitions, group.generation(), image);
   made.metadata.instance_id = member.instance_id;
   made.metadata.rack_id = subscription->rack_id;
   made.metadata.client_id = member.client_id;
@@ -63,25 +74,41 @@ Result<ConsumerMember> upgraded(const Group& group, const Member& member,
   auto& classic = made.metadata.classic_member_metadata.emplace(
       ConsumerGroupMemberMetadataValue::ClassicMemberMetadata{});
   classic.session_timeout_ms = member.session_timeout_ms;
-  for (const auto& protocol : member.protocols) {
+  for (const auto& protocol : protocols) {
     classic.supported_protocols.push_back({protocol.name, protocol.metadata});
   }
   return made;
 }
 
-// The classic protocol lets an assignor give one partition to several members.
-bool has_shared_partition(const std::vector<ConsumerMember>& members) {
+// Returns nullopt if a partition has several owners, which the classic protocol allows.
+std::optional<PartitionSet> assigned_partitions(const std::vector<ConsumerMember>& members) {
   PartitionSet owned;
   for (const ConsumerMember& member : members) {
     for (const auto& [topic, partitions] : member.assigned) {
       for (const int32_t partition : partitions | std::views::keys) {
         if (!owned[topic].insert(partition).second) {
-          return true;
+          return std::nullopt;
         }
       }
     }
   }
-  return false;
+  return owned;
+}
+
+// A cooperative assignor leaves a moving partition out of all assignments, while its last owner may
+// still read it. That member keeps the partition until it rejoins without it (KAFKA-21684).
+void keep_moving_partitions(std::vector<ConsumerMember>& members, PartitionSet taken) {
+  for (ConsumerMember& member : members) {
+    const OwnedPartitions reported = std::exchange(member.revoking, {});
+    for (const auto& [topic, partitions] : reported) {
+      for (const auto& [partition, epoch] : partitions) {
+        if (taken[topic].insert(partition).second) {
+          member.revoking[topic][partition] = epoch;
+          member.state = MemberState::UnrevokedPartitions;
+        }
+      }
+    }
+  }
 }
 
 TargetAssignmentRecord target_as_assigned(const std::string& group_id,
@@ -149,9 +176,11 @@ Result<std::vector<GroupRecord>> upgrade(const Group& group, const ConsumerGroup
     const auto& names = members.back().metadata.subscribed_topic_names;
     topics.insert(names.begin(), names.end());
   }
-  if (has_shared_partition(members)) {
+  auto assigned = assigned_partitions(members);
+  if (!assigned) {
     return must_stay(group, "its assignor gave one partition to several members.");
   }
+  keep_moving_partitions(members, std::move(*assigned));
   std::vector<GroupRecord> records = group.tombstones();
   for (const ConsumerMember& member : members) {
     records.push_back(member.metadata_record(group.id()));
@@ -168,7 +197,11 @@ Result<std::vector<GroupRecord>> upgrade(const Group& group, const ConsumerGroup
   return records;
 }
 
-bool has_unowned_partition(const ConsumerGroup& group, const MetadataImage& image) {
+bool has_unassigned_partition(const ConsumerGroup& group, const MetadataImage& image) {
+  const auto is_revoking = [](const auto& entry) { return !entry.second.revoking.empty(); };
+  if (std::ranges::any_of(group.members(), is_revoking)) {
+    return true;
+  }
   for (const std::string& name : group.subscriptions().topics()) {
     const TopicImage* topic = image.topic(name);
     for (int32_t index = 0; topic != nullptr && index < std::ssize(topic->partitions); ++index) {

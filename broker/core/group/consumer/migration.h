@@ -22,8 +22,8 @@ namespace kafka {
 // GROUP_ID_NOT_FOUND, with the reason, if the group cannot be converted.
 Result<std::vector<GroupRecord>> upgrade(const Group& group, const ConsumerGroupSettings& settings,
                                          const MetadataImage& image);
-// Whether a subscribed topic has a partition that no member owns.
-bool has_unowned_partition(const ConsumerGroup& group, const MetadataImage& image);
+// Whether a subscribed topic has a partition that no member owns, or a member is giving one up.
+bool has_unassigned_partition(const ConsumerGroup& group, const MetadataImage& image);
 
 // Whether only classic members would remain without these members.
 bool can_downgrade(const ConsumerGroup& group, const std::vector<std::string>& leaving,

@@ -85,9 +85,13 @@ Bytes assignment_of(const std::string& text) {
   return encode_assignment(assignment, 0).value();
 }
 
-Bytes subscription_to(const std::string& topics) {
+Bytes subscription_to(const std::string& topics, const std::string& owned) {
   ConsumerProtocolSubscription subscription;
   subscription.topics = split(topics, ',');
+  for (const std::string& item : split(owned, ',')) {
+    const auto [topic, partition] = partition_name(item);
+    subscription.owned_partitions.push_back({topic, {partition}});
+  }
   return encode_subscription(subscription, 1).value();
 }
 
@@ -335,7 +339,8 @@ void GroupTranscript::join(const Command& command) {
   }
   request.protocol_type = command.option("type", "consumer");
   for (const std::string& protocol : split(command.option("protocols", "range"), ',')) {
-    request.protocols.push_back({protocol, subscription_to(command.option("topics", "t"))});
+    request.protocols.push_back(
+        {protocol, subscription_to(command.option("topics", "t"), command.option("owns", ""))});
   }
   const auto version = static_cast<int16_t>(command.number("v", 9));
   drive(coordinator_->join(request, {who, "/127.0.0.1"}, ask(who, version), now_ms_));

@@ -7,7 +7,7 @@
 //
 // Requests (options as key=value, defaults in brackets):
 //   join A        [v=9 instance= session=10000 rebalance=60000 protocols=range type=consumer
-//                  topics=t client= id=known|none]
+//                  topics=t owns= client= id=known|none]    owns=t-0,t-1: a cooperative member
 //   sync A        [gen=current A=part B=part ...]          v=5, the parts are the leader's word
 //   heartbeat A   [gen=current id=current|first]
 //   leave A B     [v=5 instance=x]                         instance= leaves without a member id
