@@ -136,12 +136,7 @@ bool GroupShard::sync_consumer_group(const SyncGroupRequest& request, const Repl
 
 ErrorCode GroupShard::heartbeat_in(ConsumerGroup& group, const HeartbeatRequest& request,
                                    TimeMs now_ms) {
-  const bool needs_join =
-      awaits_classic_join(group) &&
-      assignment_interval_is_over(
-          group.assignment_timestamp(),
-          settings_.consumer.of_group(settings_.image(), group.id()).assignment_interval_ms,
-          now_ms.wall);
+  const bool needs_join = awaits_classic_join(group, surroundings_of(group.id(), now_ms));
   const ErrorCode error = check_classic_heartbeat(group, request, needs_join);
   if (error != ErrorCode::None && error != ErrorCode::RebalanceInProgress) {
     return error;

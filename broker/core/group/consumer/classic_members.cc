@@ -183,12 +183,14 @@ Bytes classic_assignment(const ConsumerMember& member, const MetadataImage& imag
   return std::move(*bytes);
 }
 
-bool awaits_classic_join(const ConsumerGroup& group) {
-  return group.epoch() > group.assignment_epoch() &&
-         std::ranges::all_of(group.members() | std::views::values,
-                             [](const ConsumerMember& member) {
-                               return member.is_classic() || member.epoch == static_leaving_epoch;
-                             });
+bool awaits_classic_join(const ConsumerGroup& group, const GroupSurroundings& around) {
+  const auto sends_no_heartbeat = [](const auto& entry) {
+    return entry.second.is_classic() || entry.second.epoch == static_leaving_epoch;
+  };
+  return (group.epoch() > group.assignment_epoch() || has_new_topic_metadata(group, around)) &&
+         assignment_interval_is_over(group.assignment_timestamp(),
+                                     around.settings.assignment_interval_ms, around.now_ms.wall) &&
+         std::ranges::all_of(group.members(), sends_no_heartbeat);
 }
 
 ErrorCode check_classic_heartbeat(const ConsumerGroup& group, const HeartbeatRequest& request,

@@ -43,7 +43,7 @@ Bytes classic_assignment(const ConsumerMember& member, const MetadataImage& imag
 
 // Whether a new assignment is due that only a JoinGroup can compute, because no member sends
 // ConsumerGroupHeartbeat.
-bool awaits_classic_join(const ConsumerGroup& group);
+bool awaits_classic_join(const ConsumerGroup& group, const GroupSurroundings& around);
 
 // None, or why the member has to join again. `needs_join`: the group needs some member's JoinGroup.
 ErrorCode check_classic_heartbeat(const ConsumerGroup& group, const HeartbeatRequest& request,

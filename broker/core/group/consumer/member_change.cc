@@ -288,6 +288,11 @@ bool MemberChange::assignment_changed() const {
          partitions_of(assigned_before_) != partitions_of(member_.assigned);
 }
 
+bool has_new_topic_metadata(const ConsumerGroup& group, const GroupSurroundings& around) {
+  return group.must_check(around.topics_version) &&
+         hash_of(group.subscriptions(), group.patterns(), around) != group.metadata_hash();
+}
+
 // ---- members that go
 
 std::vector<GroupRecord> remove_members(const ConsumerGroup& group,

@@ -76,6 +76,9 @@ class MemberChange {
   std::vector<GroupRecord> records_;
 };
 
+// Whether the subscribed topics have changed since the group's epoch began.
+bool has_new_topic_metadata(const ConsumerGroup& group, const GroupSurroundings& around);
+
 // The records with which members go: their own, those of patterns that nobody else has, and a new
 // group epoch. The others get their partitions with the next target assignment.
 std::vector<GroupRecord> remove_members(const ConsumerGroup& group,
