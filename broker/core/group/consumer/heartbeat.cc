@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/base/text.h"
+#include "broker/core/group/heartbeat_sender.h"
 #include "broker/core/group/limits.h"
 
 namespace kafka {
@@ -64,63 +65,6 @@ Result<> check_epoch(const ConsumerMember& member, const ConsumerGroupHeartbeatR
                           request.member_epoch, member.epoch));
 }
 
-// The member as it is, or a new one; and whose place it takes.
-struct Sender {
-  ConsumerMember member;
-  const ConsumerMember* replaced = nullptr;
-};
-
-Result<Sender> find_dynamic(const ConsumerGroup& group,
-                            const ConsumerGroupHeartbeatRequest& request) {
-  if (const ConsumerMember* known = group.member(request.member_id)) {
-    return Sender{*known};
-  }
-  if (request.member_epoch == joining_epoch) {
-    return Sender{ConsumerMember(request.member_id)};
-  }
-  return fail(ErrorCode::UnknownMemberId,
-              fmt::format("Member {} is not a member of group {}.", request.member_id, group.id()));
-}
-
-// The member that holds the instance id of a request; it must be the sender.
-Result<const ConsumerMember*> find_holder(const ConsumerGroup& group,
-                                          const ConsumerGroupHeartbeatRequest& request) {
-  const ConsumerMember* holder = group.static_member(request.instance_id);
-  if (holder == nullptr) {
-    return fail(ErrorCode::UnknownMemberId,
-                fmt::format("Instance id {} is unknown.", *request.instance_id));
-  }
-  if (holder->id != request.member_id) {
-    return fail(ErrorCode::FencedInstanceId,
-                fmt::format("Static member {} with instance id {} was fenced by member {}.",
-                            request.member_id, *request.instance_id, holder->id));
-  }
-  return holder;
-}
-
-Result<Sender> find_static(const ConsumerGroup& group,
-                           const ConsumerGroupHeartbeatRequest& request) {
-  if (request.member_epoch != joining_epoch) {
-    const ConsumerMember* holder = TRY(find_holder(group, request));
-    return Sender{*holder};
-  }
-  const ConsumerMember* holder = group.static_member(request.instance_id);
-  if (holder == nullptr) {
-    return find_dynamic(group, request);
-  }
-  if (!holder->is_classic() && holder->epoch != static_leaving_epoch) {
-    return fail(
-        ErrorCode::UnreleasedInstanceId,
-        fmt::format("Static member {} with instance id {} cannot join the group because the "
-                    "instance id is owned by {} member.",
-                    request.member_id, *request.instance_id, holder->id));
-  }
-  Sender sender{*holder, holder};
-  sender.member.id = request.member_id;
-  sender.member.epoch = sender.member.previous_epoch = joining_epoch;
-  return sender;
-}
-
 // Null fields did not change since the member's last heartbeat.
 MemberMetadata updated(MemberMetadata metadata, const ConsumerGroupHeartbeatRequest& request,
                        const std::string& client_id, const std::string& client_host) {
@@ -141,27 +85,23 @@ MemberMetadata updated(MemberMetadata metadata, const ConsumerGroupHeartbeatRequ
 
 Result<HeartbeatDecision> decide_leave(const ConsumerGroup& group,
                                        const ConsumerGroupHeartbeatRequest& request) {
+  auto sender = TRY(find_sender(group, request));
   HeartbeatDecision decision;
   decision.response.member_id = request.member_id;
   decision.response.member_epoch = request.member_epoch;
-  if (request.instance_id) {
-    const ConsumerMember* holder = TRY(find_holder(group, request));
-    if (request.member_epoch == static_leaving_epoch) {  // its partitions wait for it
-      ConsumerMember leaving = *holder;
-      leaving.epoch = static_leaving_epoch;
-      leaving.revoking.clear();
-      for (auto& [topic, partitions] : leaving.assigned) {
-        for (auto& [partition, since] : partitions) {
-          since = 0;  // whoever comes back has another member id
-        }
-      }
-      decision.records.push_back(leaving.assignment_record(group.id()));
-      return decision;
-    }
-  } else {
-    TRY(find_dynamic(group, request));
+  if (request.member_epoch != static_leaving_epoch) {
+    decision.leaving = {request.member_id};
+    return decision;
   }
-  decision.leaving = {request.member_id};
+  ConsumerMember& leaving = sender.member;  // Its partitions wait for it.
+  leaving.epoch = static_leaving_epoch;
+  leaving.revoking.clear();
+  for (auto& [topic, partitions] : leaving.assigned) {
+    for (auto& [partition, since] : partitions) {
+      since = 0;  // whoever comes back has another member id
+    }
+  }
+  decision.records.push_back(leaving.assignment_record(group.id()));
   return decision;
 }
 
@@ -217,8 +157,7 @@ Result<HeartbeatDecision> decide_heartbeat(const ConsumerGroup& group,
     owned = to_partition_set(*request.topic_partitions);
   }
   const PartitionSet* said = owned ? &*owned : nullptr;
-  auto sender =
-      TRY(request.instance_id ? find_static(group, request) : find_dynamic(group, request));
+  auto sender = TRY(find_sender(group, request));
   TRY(check_epoch(sender.member, request, said));
 
   MemberChange change(group, around, std::move(sender.member), sender.replaced);
