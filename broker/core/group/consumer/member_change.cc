@@ -300,10 +300,12 @@ std::vector<GroupRecord> remove_members(const ConsumerGroup& group,
                                         const GroupSurroundings& around) {
   std::vector<GroupRecord> records;
   Subscriptions staying = group.subscriptions();
+  size_t removed = 0;
   for (const std::string& id : std::set(member_ids.begin(), member_ids.end())) {
     if (const ConsumerMember* member = group.member(id)) {
       staying.remove(member->topics(), member->pattern());
       remove_member(group.id(), id, records);
+      removed += 1;
     }
   }
   ConsumerGroup::Patterns patterns = group.patterns();
@@ -316,6 +318,10 @@ std::vector<GroupRecord> remove_members(const ConsumerGroup& group,
   });
   records.emplace_back(GroupEpochRecord{
       {group.id()}, {{group.epoch() + 1, hash_of(staying, patterns, around)}}});
+  if (removed == group.members().size()) {
+    // Nothing is left to assign, and the next member need not wait for the assignment interval.
+    records.emplace_back(TargetEpochRecord{{group.id()}, {{group.epoch() + 1, 0}}});
+  }
   return records;
 }
 

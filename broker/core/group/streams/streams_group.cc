@@ -151,6 +151,10 @@ std::vector<GroupRecord> StreamsGroup::removal_of(
   StreamsEpochRecord next{{id_}, metadata_};
   next.value->epoch += 1;
   records.emplace_back(std::move(next));
+  if (member_ids.size() == members_.size()) {
+    // Nothing is left to assign, and the next member need not wait for the assignment interval.
+    records.emplace_back(StreamsTargetEpochRecord{{id_}, {{metadata_.epoch + 1, 0}}});
+  }
   return records;
 }
 
