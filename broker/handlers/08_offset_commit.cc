@@ -51,8 +51,8 @@ void refuse_commit(OffsetCommitResponse& response, const OffsetCommitRequestTopi
 // Splits the request: partitions that exist and may be read stay, the others are answered.
 void refuse_unknown(const MetadataImage& image, const Access& access, const ReplyTo& to,
                     OffsetCommitRequest& request, OffsetCommitResponse& response) {
-  const bool by_id =
-      to.api_key == static_cast<int16_t>(ApiKey::OffsetCommit) && to.api_version >= 10;
+  const bool in_transaction = to.api_key == static_cast<int16_t>(ApiKey::TxnOffsetCommit);
+  const bool by_id = to.api_version >= (in_transaction ? 6 : 10);
   std::vector<OffsetCommitRequestTopic> known;
   for (OffsetCommitRequestTopic& topic : request.topics) {
     if (const Result<> allowed = access.check_topic(topic.name, topic.topic_id); !allowed) {

@@ -7,6 +7,7 @@
 //   v2  committed_leader_epoch (KIP-320)    v3  flexible; member and generation are checked (KIP-447)
 //   v4  TRANSACTION_ABORTABLE, where INVALID_TXN_STATE was (KIP-890)
 //   v5  adds the group's partition to the transaction; AddOffsetsToTxn did it before (KIP-890)
+//   v6  topic ids; UNKNOWN_TOPIC_ID, GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319)
 #include "protocol/api/28_txn_offset_commit.h"
 
 #include <utility>
@@ -34,6 +35,7 @@ OffsetCommitRequest as_offset_commit(TxnOffsetCommitRequest message) {
   for (auto& topic : message.topics) {
     auto& same = request.topics.emplace_back();
     same.name = std::move(topic.name);
+    same.topic_id = topic.topic_id;
     for (auto& partition : topic.partitions) {
       same.partitions.push_back({partition.partition_index, partition.committed_offset,
                                  partition.committed_leader_epoch,
@@ -64,6 +66,7 @@ void refuse_offsets(Node& node, KnownOffsets offsets, ErrorCode error) {
   for (const auto& topic : offsets.request.topics) {
     auto& answered = offsets.response.topics.emplace_back();
     answered.name = topic.name;
+    answered.topic_id = topic.topic_id;
     for (const auto& partition : topic.partitions) {
       answered.partitions.push_back({partition.partition_index, static_cast<int16_t>(error)});
     }

@@ -38,6 +38,7 @@ TxnOffsetCommitResponse of_transaction(const OffsetCommitResponse& response, int
   for (const auto& topic : response.topics) {
     auto& answered = result.topics.emplace_back();
     answered.name = topic.name;
+    answered.topic_id = topic.topic_id;
     for (const auto& partition : topic.partitions) {
       auto error = static_cast<ErrorCode>(partition.error_code);
       if (version < 2 && error == ErrorCode::CoordinatorLoadInProgress) {

@@ -15,11 +15,16 @@ namespace {
 
 const OffsetStore::Topics no_topics;
 
-ErrorCode no_such_group(const OffsetCommitRequest& request, int16_t version) {
+// Whether the client knows GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH as errors of a commit.
+bool knows_epoch_errors(const OffsetCommitter& by) {
+  return by.reply_to.api_version >= (by.transaction ? 6 : 9);
+}
+
+ErrorCode no_such_group(const OffsetCommitRequest& request, const OffsetCommitter& by) {
   if (request.generation_id_or_member_epoch < 0) {
     return ErrorCode::None;  // offsets only: the first commit makes the group
   }
-  return version >= 9 ? ErrorCode::GroupIdNotFound : ErrorCode::IllegalGeneration;
+  return knows_epoch_errors(by) ? ErrorCode::GroupIdNotFound : ErrorCode::IllegalGeneration;
 }
 
 size_t offsets_in(const OffsetCommitRequest& request) {
@@ -102,7 +107,7 @@ ErrorCode GroupShard::may_commit(const OffsetCommitRequest& request, const Offse
   Entry* group = entry(request.group_id);
   ErrorCode error = ErrorCode::None;
   if (group == nullptr) {
-    error = no_such_group(request, by.reply_to.api_version);
+    error = no_such_group(request, by);
   } else if (group->group.classic() == nullptr) {
     error = ErrorCode::GroupIdNotFound;  // unless its kind keeps offsets
     group->group.if_kind([&](const CommitsByEpoch auto& kind) {
@@ -110,8 +115,8 @@ ErrorCode GroupShard::may_commit(const OffsetCommitRequest& request, const Offse
           kind.may_commit(member, generation, by.reply_to.api_version, by.transaction.has_value());
       error = error == ErrorCode::None ? may_commit_partitions(kind, request) : error;
     });
-    if (by.transaction && error == ErrorCode::StaleMemberEpoch) {
-      error = ErrorCode::IllegalGeneration;  // producers know only this one, and abort
+    if (error == ErrorCode::StaleMemberEpoch && !knows_epoch_errors(by)) {
+      error = ErrorCode::IllegalGeneration;
     }
   } else if (by.transaction) {
     error = group->group.classic()->may_commit_in_transaction(member, request.group_instance_id,
