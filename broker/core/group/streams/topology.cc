@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <tuple>
 
 #include "broker/base/text.h"
 #include "broker/base/types.h"
@@ -103,9 +104,29 @@ std::vector<Topology::TopicInfo> stored_topics(
   return topics;
 }
 
+// Kafka Streams lists joined topics in an order that can differ between instances (KAFKA-21302).
+std::vector<Subtopology> with_sorted_joins(std::vector<Subtopology> parts) {
+  for (Subtopology& part : parts) {
+    for (auto& [sources, patterns, repartitions] : part.copartition_groups) {
+      std::ranges::sort(sources);
+      std::ranges::sort(patterns);
+      std::ranges::sort(repartitions);
+    }
+    std::ranges::sort(part.copartition_groups, {}, [](const auto& group) {
+      return std::tie(group.source_topics, group.source_topic_regex,
+                      group.repartition_source_topics);
+    });
+  }
+  return parts;
+}
+
 }  // namespace
 
 Result<> check_topology(const SentTopology& sent) {
+  if (sent.epoch < 0) {
+    return invalid_topology(
+        fmt::format("Topology epoch must be non-negative, but it is set to {}.", sent.epoch));
+  }
   if (sent.subtopologies.size() > subtopologies_max || memory_of(sent) > topology_bytes_max) {
     return invalid_topology(fmt::format("The topology has more than {} subtopologies or {} bytes.",
                                         subtopologies_max, topology_bytes_max));
@@ -141,7 +162,8 @@ Topology to_topology(const SentTopology& sent) {
 
 bool is_same_topology(const Topology& one, const Topology& other) {
   return one.epoch == other.epoch &&
-         std::ranges::is_permutation(one.subtopologies, other.subtopologies);
+         std::ranges::is_permutation(with_sorted_joins(one.subtopologies),
+                                     with_sorted_joins(other.subtopologies));
 }
 
 size_t topology_bytes(const Topology& topology) {

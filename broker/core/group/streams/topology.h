@@ -44,7 +44,7 @@ struct StreamsStatus {
 // STREAMS_INVALID_TOPOLOGY, whatever topics exist.
 Result<> check_topology(const StreamsGroupHeartbeatRequest::Topology& sent);
 Topology to_topology(const StreamsGroupHeartbeatRequest::Topology& sent);
-// The order of the subtopologies does not count.
+// The order of the subtopologies, and of the topics that are joined, does not count.
 bool is_same_topology(const Topology& one, const Topology& other);
 size_t topology_bytes(const Topology& topology);
 

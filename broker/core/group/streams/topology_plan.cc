@@ -118,7 +118,6 @@ class Planner {
   std::vector<const Subtopology*> parts_;
   std::set<std::string> repartitions_;
   std::set<std::string> fixed_;  // repartition topics whose partitions the application chose
-  std::set<int32_t> fixed_counts_;
   TopologyPlan plan_;
 };
 
@@ -148,7 +147,6 @@ Result<> Planner::take_fixed_counts() {
       if (topic.partitions > 0) {
         plan_.partitions[topic.name] = topic.partitions;
         fixed_.insert(topic.name);
-        fixed_counts_.insert(partitions_of(topic.name));
       }
     }
   }
@@ -209,10 +207,13 @@ void Planner::copartition(const std::set<std::string>& topics) {
   for (const std::string& topic : topics) {
     (repartitions_.contains(topic) ? internal : sources)[topic] = partitions_of(topic);
   }
-  // Without a source topic, Apache Kafka follows the fixed topics of the whole topology.
-  const auto of_sources = sources | std::views::values;
-  const auto given =
-      sources.empty() ? fixed_counts_ : std::set<int32_t>(of_sources.begin(), of_sources.end());
+  // The join's source topics decide. Without one, its fixed repartition topics do.
+  std::set<int32_t> given;
+  for (const auto& [topic, count] : sources.empty() ? internal : sources) {
+    if (!sources.empty() || fixed_.contains(topic)) {
+      given.insert(count);
+    }
+  }
   if (given.size() > 1) {
     return block(StreamsStatus::IncorrectlyPartitionedTopics,
                  unequal_partitions(sources.empty() ? internal : sources));

@@ -209,6 +209,45 @@ TEST(StickyTaskAssignor, AStandbyBecomesActive) {
   EXPECT_EQ(reassign(threads, 1, 1), 0U);
 }
 
+TEST(StreamsTopology, TheOrderOfJoinedTopicsDoesNotCount) {
+  Topology one = to_topology(word_count());
+  one.subtopologies[0].source_topics = {"a", "b", "c", "d"};
+  Topology other = one;
+  one.subtopologies[0].copartition_groups = {{.source_topics = {0, 1}}, {.source_topics = {2, 3}}};
+  auto& joins = other.subtopologies[0].copartition_groups;
+  joins = {{.source_topics = {3, 2}}, {.source_topics = {1, 0}}};
+  EXPECT_TRUE(is_same_topology(one, other));
+  joins = {{.source_topics = {0, 2}}, {.source_topics = {1, 3}}};
+  EXPECT_FALSE(is_same_topology(one, other));
+}
+
+TEST(StreamsTopology, OnlyItsOwnFixedTopicsDecideThePartitionsOfAJoin) {
+  MetadataImage image;
+  grow_topic(image, "t", 2);
+  const auto partitions_of_left = [&](int32_t fixed_right) {
+    StreamsGroupHeartbeatRequest::Topology sent;
+    sent.subtopologies = {
+        {.subtopology_id = "0",
+         .source_topics = {"t"},
+         .repartition_sink_topics = {"left", "right", "unrelated"}},
+        {.subtopology_id = "1",
+         .repartition_source_topics = {{.name = "left"},
+                                       {.name = "right", .partitions = fixed_right}},
+         .copartition_groups = {{.repartition_source_topics = {0, 1}}}},
+        {.subtopology_id = "2",
+         .repartition_source_topics = {{.name = "unrelated", .partitions = 7}}}};
+    return plan_topology(to_topology(sent), image).value().partitions.at("left");
+  };
+  EXPECT_EQ(partitions_of_left(0), 2);
+  EXPECT_EQ(partitions_of_left(3), 3);
+}
+
+TEST(StreamsTopology, ANegativeEpochIsRefused) {
+  auto sent = word_count();
+  sent.epoch = -1;
+  EXPECT_EQ(check_topology(sent).error().code, ErrorCode::StreamsInvalidTopology);
+}
+
 TEST(StreamsTopology, NumbersFromTheClientAreChecked) {
   MetadataImage image;
   grow_topic(image, "t", 2);
