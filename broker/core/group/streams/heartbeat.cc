@@ -308,9 +308,7 @@ void StreamsHeartbeat::retarget() {
 Result<> StreamsHeartbeat::reconcile() {
   static const TaskSet none;
   const TaskSet* target = new_target_ ? &*new_target_ : group_.target_of(member_.id);
-  const auto is_free = [&](const StreamsTask& task) {
-    return group_.is_free(task, member_.metadata.process_id);
-  };
+  const auto is_free = [&](const StreamsTask& task) { return group_.is_free(task, member_); };
   const TaskReconciliation how{target_epoch_, target != nullptr ? *target : none,
                                running_ ? &*running_ : nullptr, is_free};
   auto next = TRY(reconcile_tasks(member_, how));

@@ -1,6 +1,5 @@
 #include "broker/core/group/streams/member.h"
 
-#include <algorithm>
 #include <ranges>
 #include <vector>
 
@@ -37,10 +36,17 @@ void write_tasks(const OwnedTasks& owned, StoredTasks& active, StoredTasks& stan
   }
 }
 
-bool has_closed(const OwnedTasks& tasks, const TaskSet* running) {
-  return std::ranges::all_of(tasks | std::views::keys, [&](const StreamsTask& task) {
-    return running != nullptr && !running->contains(task);
-  });
+// A member that missed a promotion still runs the task in its earlier role, so every role counts.
+bool has_closed_revoked(const StreamsMember& member, const TaskSet* running) {
+  for (const auto& [task, since] : member.revoking) {
+    for (const TaskRole role : task_roles) {
+      const StreamsTask copy = task.as(role);
+      if (running == nullptr || (running->contains(copy) && !member.assigned.contains(copy))) {
+        return false;
+      }
+    }
+  }
+  return true;
 }
 
 // `waiting_epoch`: the member's epoch if it has to close tasks first.
@@ -48,9 +54,14 @@ StreamsMember next_step(const StreamsMember& member, int32_t waiting_epoch,
                         const TaskReconciliation& how) {
   StreamsMember next{.id = member.id, .metadata = member.metadata, .previous_epoch = member.epoch};
   for (const auto& [task, since] : member.assigned) {
-    (how.target.contains(task) ? next.assigned : next.revoking).emplace(task, since);
+    const bool stays = how.target.contains(task) || how.target.contains(task.as(TaskRole::Active));
+    (stays ? next.assigned : next.revoking).emplace(task, since);
+    const StreamsTask standby = task.as(TaskRole::Standby);
+    if (task.role == TaskRole::Active && how.target.contains(standby) && how.is_free(standby)) {
+      next.assigned.emplace(standby, 0);
+    }
   }
-  if (!has_closed(next.revoking, how.running)) {
+  if (!has_closed_revoked(next, how.running)) {
     next.state = StreamsMember::State::UnrevokedTasks;
     next.epoch = waiting_epoch;
     return next;
@@ -61,11 +72,14 @@ StreamsMember next_step(const StreamsMember& member, int32_t waiting_epoch,
     if (next.assigned.contains(task)) {
       continue;
     }
-    if (how.is_free(task)) {
-      next.assigned.emplace(task, task.role == TaskRole::Active ? next.epoch : 0);
-    } else {
+    if (!how.is_free(task)) {
       next.state = StreamsMember::State::UnreleasedTasks;
+      continue;
     }
+    for (const TaskRole role : task_roles) {
+      next.assigned.erase(task.as(role));
+    }
+    next.assigned.emplace(task, task.role == TaskRole::Active ? next.epoch : 0);
   }
   return next;
 }
@@ -100,8 +114,8 @@ Result<StreamsMember> reconcile_tasks(const StreamsMember& member, const TaskRec
       return member.is_reconciled_to(how.target_epoch) ? member
                                                        : next_step(member, member.epoch, how);
     case StreamsMember::State::UnrevokedTasks:
-      return has_closed(member.revoking, how.running) ? next_step(member, member.epoch + 1, how)
-                                                      : member;
+      return has_closed_revoked(member, how.running) ? next_step(member, member.epoch + 1, how)
+                                                     : member;
   }
   if (how.running == nullptr || !how.running->empty()) {
     return fail(ErrorCode::FencedMemberEpoch,

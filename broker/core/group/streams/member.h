@@ -5,7 +5,8 @@
 //   2. It reaches the target's epoch, and gets the tasks that are free.
 //   3. The other tasks follow as their owners close them.
 //
-// So an active task never has two owners.
+// So an active task never has two owners. A task that only changes its role keeps its open state stores:
+// an active task becomes a standby in step 1, and a standby runs until it can become active.
 #pragma once
 
 #include <cstdint>

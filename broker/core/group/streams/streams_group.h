@@ -86,8 +86,8 @@ class StreamsGroup {
   const StreamsMember* member(std::string_view member_id) const;
   bool has_endpoints() const { return members_with_endpoint_ > 0; }
   const TaskSet* target_of(std::string_view member_id) const;  // null: none yet
-  // May a member of this process start the task now?
-  bool is_free(const StreamsTask& task, std::string_view process_id) const;
+  // May the member start the task now?
+  bool is_free(const StreamsTask& task, const StreamsMember& asking) const;
   Description describe(const MetadataImage& image) const;
   std::vector<GroupRecord> removal_of(const std::vector<std::string>& member_ids) const;
   std::vector<GroupRecord> tombstones() const;

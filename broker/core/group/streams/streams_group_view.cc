@@ -93,14 +93,17 @@ const TaskSet* StreamsGroup::target_of(std::string_view member_id) const {
 }
 
 // The threads of a process share one state directory, so only one of them may have a task, in any role.
-bool StreamsGroup::is_free(const StreamsTask& task, std::string_view process_id) const {
+bool StreamsGroup::is_free(const StreamsTask& task, const StreamsMember& asking) const {
   if (task.role == TaskRole::Active && owners_.contains(task)) {
     return false;
   }
   const auto is_in_process = [&](const std::string& id) {
-    return member(id)->metadata.process_id == process_id;
+    return member(id)->metadata.process_id == asking.metadata.process_id;
   };
-  for (const TaskRole role : {TaskRole::Active, TaskRole::Standby, TaskRole::Warmup}) {
+  for (const TaskRole role : task_roles) {
+    if (asking.assigned.contains(task.as(role))) {
+      continue;  // The member's own task changes its role.
+    }
     const auto owners = owners_.find(task.as(role));
     if (owners != owners_.end() && std::ranges::any_of(owners->second, is_in_process)) {
       return false;

@@ -2,6 +2,7 @@
 // topic of subtopology 1.
 #pragma once
 
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <map>
@@ -13,8 +14,10 @@ namespace kafka {
 enum class TaskRole : uint8_t {
   Active,   // processes records
   Standby,  // reads the changelogs, to keep a copy of the active task's state
-  Warmup,   // a temporary standby: Kafka 4.3 stores them, and assigns none
+  Warmup,   // a temporary standby: Kafka 4.4 stores them, and assigns none
 };
+
+inline constexpr std::array task_roles = {TaskRole::Active, TaskRole::Standby, TaskRole::Warmup};
 
 struct StreamsTask {
   TaskRole role = TaskRole::Active;
