@@ -3,6 +3,8 @@
 // change. The response has its tasks if they changed, and statuses that say why it has none yet
 // (notes/streams_groups.md). The broker creates the topology's internal topics.
 //
+// A static member leaves with -2, and keeps its tasks.
+//
 // Without streams.version=1 or "streams" in group.coordinator.rebalance.protocols: UNSUPPORTED_VERSION.
 #include "protocol/api/88_streams_group_heartbeat.h"
 

@@ -45,7 +45,8 @@ void GroupShard::streams_heartbeat(const StreamsGroupHeartbeatRequest& request,
   for (auto& topic : decided->topics_to_create) {
     out.topics_to_create.push_back({id, std::move(topic), joiner.reply_to});
   }
-  if (StreamsGroup* group = group_as<StreamsGroup>(id)) {
+  const bool stays_away = request.member_epoch == static_leaving_epoch;  // Its session runs on.
+  if (StreamsGroup* group = group_as<StreamsGroup>(id); group != nullptr && !stays_away) {
     begin_session(*group, request.member_id, now_ms);
     if (decided->records.empty()) {  // otherwise stored() does it
       group->remember(decided->memory);
@@ -54,7 +55,7 @@ void GroupShard::streams_heartbeat(const StreamsGroupHeartbeatRequest& request,
   Decision decision{.records = std::move(decided->records),
                     .reply = GroupReply{joiner.reply_to, std::move(decided->response)}};
   decision.purpose.from = joiner.client();
-  decision.purpose.decided_by = request.member_id;
+  decision.purpose.decided_by = stays_away ? "" : request.member_id;
   decision.purpose.streams_memory = std::move(decided->memory);
   decide_for(id, std::move(decision), out);
 }

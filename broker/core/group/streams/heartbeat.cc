@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <ranges>
+#include <tuple>
 #include <utility>
 
 #include "broker/base/text.h"
 #include "broker/core/group/consumer/topics.h"
 #include "broker/core/group/epochs.h"
+#include "broker/core/group/heartbeat_sender.h"
 #include "broker/core/group/limits.h"
 #include "broker/core/group/streams/endpoints.h"
 #include "broker/core/group/streams/sticky_assignor.h"
@@ -34,12 +36,12 @@ auto tags_by_key(const std::vector<StreamsGroupHeartbeatRequest::KeyValue>& sent
 class StreamsHeartbeat {
  public:
   StreamsHeartbeat(const StreamsGroup& group, const StreamsGroupHeartbeatRequest& request,
-                   const StreamsSurroundings& around)
+                   const StreamsSurroundings& around, HeartbeatSender<StreamsGroup> sender)
       : group_(group),
         request_(request),
         around_(around),
-        known_(group.member(request.member_id)),
-        member_(known_ != nullptr ? *known_ : StreamsMember{request.member_id}),
+        known_(sender.replaced != nullptr ? sender.replaced : group.member(request.member_id)),
+        member_(std::move(sender.member)),
         metadata_(group.metadata()),
         target_epoch_(group.assignment_epoch()),
         decision_{.memory = group.memory()} {
@@ -55,11 +57,15 @@ class StreamsHeartbeat {
   const Topology& topology() const { return new_topology_ ? *new_topology_ : *group_.topology(); }
   const TopologyPlan& plan() const { return *decision_.memory.plan; }
   std::vector<const StreamsMember*> everybody() const;
+  const TaskSet* last_target_of(const StreamsMember& member) const {
+    return group_.target_of(&member == &member_ && known_ != nullptr ? known_->id : member.id);
+  }
   void tell(StreamsStatus::Code code, std::string detail) {
     decision_.response.status->push_back({code, std::move(detail)});
   }
 
   Result<> check_member() const;
+  void leave();
   Result<> check_member_epoch() const;
   bool update_member();
   Result<> update_topology();
@@ -75,7 +81,8 @@ class StreamsHeartbeat {
   const StreamsGroup& group_;
   const StreamsGroupHeartbeatRequest& request_;
   const StreamsSurroundings& around_;
-  const StreamsMember* known_;  // the member before this request; null if it is new
+  // The member before this request, or the static member that it replaces. Null if it is new.
+  const StreamsMember* known_;
   std::optional<TaskSet> running_;
   // As they will be after this request:
   StreamsMember member_;
@@ -93,12 +100,14 @@ Result<StreamsDecision> StreamsHeartbeat::decide() && {
     shutdown_by = member_.id;
   }
   decision_.response.member_id = member_.id;
-  if (request_.member_epoch == leaving_epoch) {
-    decision_.response.member_epoch = leaving_epoch;
-    decision_.records = group_.removal_of({member_.id});
+  if (request_.member_epoch < joining_epoch) {
+    leave();
     return std::move(decision_);
   }
   TRY(check_member_epoch());
+  if (known_ != nullptr && known_->id != member_.id) {
+    decision_.records = group_.replacement_of(known_->id, member_);
+  }
   const bool member_changed = update_member();
   TRY(update_topology());
   TRY(update_plan());
@@ -134,16 +143,32 @@ std::vector<const StreamsMember*> StreamsHeartbeat::everybody() const {
 // ---- 1. the member and its topology
 
 Result<> StreamsHeartbeat::check_member() const {
-  if (!joins() && (known_ == nullptr || !group_.topology())) {
+  if (!joins() && !group_.topology()) {
     return fail(ErrorCode::UnknownMemberId,
                 fmt::format("Member {} is not a member of group {}.", member_.id, group_.id()));
   }
-  if (joins() && std::ssize(group_.members()) >= around_.settings.max_size) {
+  if (known_ == nullptr && std::ssize(group_.members()) >= around_.settings.max_size) {
     return fail(ErrorCode::GroupMaxSizeReached,
                 fmt::format("The streams group has reached its maximum capacity of {} members.",
                             around_.settings.max_size));
   }
   return {};
+}
+
+// A static member that will be back keeps its tasks until its session ends.
+void StreamsHeartbeat::leave() {
+  decision_.response.member_epoch = request_.member_epoch;
+  if (request_.member_epoch == leaving_epoch) {
+    decision_.records = group_.removal_of({member_.id});
+    return;
+  }
+  member_.epoch = static_leaving_epoch;
+  member_.revoking.clear();
+  for (auto& [task, since] : member_.assigned) {
+    since = 0;  // Its successor starts at epoch 0.
+  }
+  decision_.records.emplace_back(
+      CurrentTasksRecord{{group_.id(), member_.id}, member_.assignment()});
 }
 
 Result<> StreamsHeartbeat::check_member_epoch() const {
@@ -153,7 +178,8 @@ Result<> StreamsHeartbeat::check_member_epoch() const {
   }
   // The response with its new epoch may have been lost.
   const auto is_assigned = [&](const StreamsTask& task) { return member_.assigned.contains(task); };
-  if (sent == member_.previous_epoch && running_ && std::ranges::all_of(*running_, is_assigned)) {
+  if (sent == member_.previous_epoch && sent < member_.epoch && running_ &&
+      std::ranges::all_of(*running_, is_assigned)) {
     return {};
   }
   return fail(
@@ -163,9 +189,15 @@ Result<> StreamsHeartbeat::check_member_epoch() const {
                   sent > member_.epoch ? "greater" : "smaller", sent, member_.epoch));
 }
 
-// Null fields did not change since the last heartbeat. True if the member changed.
+// Except in a join, null fields did not change since the last heartbeat. Returns whether the group
+// needs a new assignment.
 bool StreamsHeartbeat::update_member() {
   auto& said = member_.metadata;
+  if (joins()) {
+    said.rack_id.reset();
+    said.user_endpoint.reset();
+  }
+  said.instance_id = request_.instance_id ? request_.instance_id : said.instance_id;
   said.client_id = around_.client_id;
   said.client_host = around_.client_host;
   said.rack_id = request_.rack_id ? request_.rack_id : said.rack_id;
@@ -186,7 +218,12 @@ bool StreamsHeartbeat::update_member() {
   decision_.records.emplace_back(StreamsMemberRecord{{group_.id(), member_.id}, said});
   decision_.added_bytes += bytes_of(said);
   decision_.freed_bytes += known_ != nullptr ? bytes_of(known_->metadata) : 0;
-  return true;
+  // A static member may return from another host or port, and move no task.
+  const auto placement = [](const StreamsGroupMemberMetadataValue& of) {
+    return std::tie(of.topology_epoch, of.rack_id, of.client_tags, of.process_id);
+  };
+  return known_ == nullptr || !request_.instance_id ||
+         placement(known_->metadata) != placement(said);
 }
 
 // The first member's topology stays until the group is deleted.
@@ -283,7 +320,7 @@ void StreamsHeartbeat::retarget() {
   const std::vector<const StreamsMember*> members = everybody();
   std::vector<TaskCandidate> candidates;
   for (const StreamsMember* member : members) {
-    candidates.push_back({member->metadata.process_id, group_.target_of(member->id)});
+    candidates.push_back({member->metadata.process_id, last_target_of(*member)});
   }
   std::vector<TaskSet> targets =
       assign_tasks(candidates, plan(), around_.settings.standby_replicas);
@@ -307,7 +344,7 @@ void StreamsHeartbeat::retarget() {
 
 Result<> StreamsHeartbeat::reconcile() {
   static const TaskSet none;
-  const TaskSet* target = new_target_ ? &*new_target_ : group_.target_of(member_.id);
+  const TaskSet* target = new_target_ ? &*new_target_ : last_target_of(member_);
   const auto is_free = [&](const StreamsTask& task) { return group_.is_free(task, member_); };
   const TaskReconciliation how{target_epoch_, target != nullptr ? *target : none,
                                running_ ? &*running_ : nullptr, is_free};
@@ -327,14 +364,16 @@ void StreamsHeartbeat::tell_tasks() {
   response.member_epoch = member_.epoch;
   response.heartbeat_interval_ms = around_.settings.heartbeat_interval_ms;
   const auto assigned = member_.assigned | std::views::keys;
-  const bool changed = joins() || known_->assigned != member_.assigned;
-  // A member that reports other tasks may have missed a response. Apache Kafka 4.3 does not repeat it.
-  if (changed || (running_ && !std::ranges::equal(*running_, assigned))) {
+  const bool changed = known_ == nullptr || known_->assigned != member_.assigned;
+  // A member that reports other tasks may have missed a response. Apache Kafka 4.4.0 does not repeat it.
+  if (joins() || changed || (running_ && !std::ranges::equal(*running_, assigned))) {
     list_tasks(assigned, response.active_tasks.emplace(), response.standby_tasks.emplace(),
                response.warmup_tasks.emplace());
   }
   int32_t& endpoint_epoch = decision_.memory.endpoint_epoch;
-  const bool endpoints_changed = changed && member_.metadata.user_endpoint;
+  const auto& endpoint = member_.metadata.user_endpoint;
+  const bool endpoints_changed =
+      (changed && endpoint) || (known_ != nullptr && known_->metadata.user_endpoint != endpoint);
   endpoint_epoch += endpoints_changed && !new_topology_ ? 1 : 0;  // a new group starts at 0
   response.endpoint_information_epoch = endpoint_epoch;
   if (endpoints_changed || request_.endpoint_information_epoch != endpoint_epoch) {
@@ -377,7 +416,8 @@ void StreamsHeartbeat::tell_obstacle() {
 Result<StreamsDecision> decide_streams_heartbeat(const StreamsGroup& group,
                                                  const StreamsGroupHeartbeatRequest& request,
                                                  const StreamsSurroundings& around) {
-  return StreamsHeartbeat(group, request, around).decide();
+  auto sender = TRY(find_sender(group, request));
+  return StreamsHeartbeat(group, request, around, std::move(sender)).decide();
 }
 
 }  // namespace kafka

@@ -42,7 +42,6 @@ bool is_too_long(const ReportedTasks& list) {
 // Apache Kafka 4.3 has the fields for these, and not the rules.
 Result<> check_features(const StreamsGroupHeartbeatRequest& request) {
   return refuse_first({
-      {request.instance_id.has_value(), "Static membership is not yet supported."},
       {request.task_offsets.has_value(), "TaskOffsets are not supported yet."},
       {request.task_end_offsets.has_value(), "TaskEndOffsets are not supported yet."},
       {request.warmup_tasks && !request.warmup_tasks->empty(),
@@ -69,7 +68,8 @@ Result<> check_later_heartbeat(const StreamsGroupHeartbeatRequest& request) {
   }
   const bool reports = request.active_tasks.has_value();
   return refuse_first({
-      {request.member_epoch == static_leaving_epoch, "InstanceId can't be null."},
+      {request.member_epoch == static_leaving_epoch && !request.instance_id,
+       "InstanceId can't be null."},
       {request.standby_tasks.has_value() != reports || request.warmup_tasks.has_value() != reports,
        "If one task-type is non-null, all must be non-null."},
       {request.topology.has_value(), "Topology can only be provided when (re-)joining."},
@@ -82,8 +82,11 @@ Result<> check_names(const StreamsGroupHeartbeatRequest& request) {
   return refuse_first({
       {trim(request.member_id).empty(), "MemberId can't be empty."},
       {trim(request.group_id).empty(), "GroupId can't be empty."},
+      {request.instance_id && trim(*request.instance_id).empty(), "InstanceId can't be empty."},
       {request.rack_id && trim(*request.rack_id).empty(), "RackId can't be empty."},
       {request.member_id.size() > topology_name_bytes_max, "MemberId is too long."},
+      {request.instance_id && request.instance_id->size() > topology_name_bytes_max,
+       "InstanceId is too long."},
       {request.client_tags && request.client_tags->size() > client_tags_max,
        "The member has too many ClientTags."},
   });

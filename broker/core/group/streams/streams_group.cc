@@ -10,6 +10,7 @@ namespace kafka {
 size_t bytes_of(const StreamsGroupMemberMetadataValue& metadata) {
   size_t bytes = member_bytes + metadata.client_id.size() + metadata.process_id.size() +
                  metadata.rack_id.value_or("").size() +
+                 2 * metadata.instance_id.value_or("").size() +
                  (metadata.user_endpoint ? metadata.user_endpoint->host.size() : 0);
   for (const auto& tag : metadata.client_tags) {
     bytes += sizeof tag + tag.key.size() + tag.value.size();
@@ -55,8 +56,14 @@ void StreamsGroup::apply(const StreamsMemberRecord& record, TimeMs now_ms) {
   StreamsMember& member = member_or_new(id, now_ms);
   bytes_ -= bytes_of(member.metadata);
   members_with_endpoint_ -= member.metadata.user_endpoint ? 1 : 0;
+  if (static_member(member.metadata.instance_id) == &member) {
+    static_members_.erase(*member.metadata.instance_id);
+  }
   if (record.value) {
     member.metadata = *record.value;
+    if (member.metadata.instance_id) {
+      static_members_[*member.metadata.instance_id] = id;
+    }
     members_with_endpoint_ += member.metadata.user_endpoint ? 1 : 0;
     bytes_ += bytes_of(member.metadata);
     return watch_revocation(member, now_ms);
@@ -98,7 +105,7 @@ void StreamsGroup::apply(const CurrentTasksRecord& record, TimeMs now_ms) {
 // In a compacted log, the member's tasks may come before the record with its rebalance timeout.
 void StreamsGroup::watch_revocation(const StreamsMember& member, TimeMs now_ms) {
   const int32_t timeout_ms = member.metadata.rebalance_timeout_ms;
-  if (member.state == StreamsMember::State::UnrevokedTasks && timeout_ms != -1) {
+  if (!member.revoking.empty() && timeout_ms != -1) {
     deadlines_.expect_revocation(member.id, member.epoch, timeout_ms, now_ms);
   } else {
     deadlines_.action_done(member.id);
@@ -140,6 +147,19 @@ void StreamsGroup::add_removal(const std::string& member_id,
   records.emplace_back(CurrentTasksRecord{{id_, member_id}, {}});
   records.emplace_back(TargetTasksRecord{{id_, member_id}, {}});
   records.emplace_back(StreamsMemberRecord{{id_, member_id}, {}});
+}
+
+std::vector<GroupRecord> StreamsGroup::replacement_of(const std::string& member_id,
+                                                      const StreamsMember& successor) const {
+  const TaskSet* target = target_of(member_id);
+  std::vector<GroupRecord> records;
+  add_removal(member_id, records);
+  records.emplace_back(StreamsMemberRecord{{id_, successor.id}, successor.metadata});
+  records.emplace_back(TargetTasksRecord{
+      {id_, successor.id},
+      task_lists<TargetTasksRecord::Value>(target != nullptr ? *target : TaskSet())});
+  records.emplace_back(CurrentTasksRecord{{id_, successor.id}, successor.assignment()});
+  return records;
 }
 
 std::vector<GroupRecord> StreamsGroup::removal_of(

@@ -40,7 +40,7 @@ struct StreamsMemory {
   std::shared_ptr<const TopologyPlan> plan;  // for the group's metadata hash
   uint64_t topics_version = 0;               // that the hash was compared with
   int64_t delayed_until_ms = INT64_MIN;      // the end of the initial rebalance delay
-  int32_t endpoint_epoch = 0;  // grows when a member with an endpoint gets other tasks
+  int32_t endpoint_epoch = 0;  // grows when a member's endpoint, or the tasks behind it, change
   std::string shutdown_by;     // the first member that asked all to shut down
 };
 
@@ -84,11 +84,15 @@ class StreamsGroup {
   using Members = std::map<std::string, StreamsMember, std::less<>>;
   const Members& members() const { return members_; }
   const StreamsMember* member(std::string_view member_id) const;
+  const StreamsMember* static_member(const std::optional<std::string>& instance_id) const;
   bool has_endpoints() const { return members_with_endpoint_ > 0; }
   const TaskSet* target_of(std::string_view member_id) const;  // null: none yet
   // May the member start the task now?
   bool is_free(const StreamsTask& task, const StreamsMember& asking) const;
   Description describe(const MetadataImage& image) const;
+  // The records with which `successor`, a copy of a static member, takes that member's place.
+  std::vector<GroupRecord> replacement_of(const std::string& member_id,
+                                          const StreamsMember& successor) const;
   std::vector<GroupRecord> removal_of(const std::vector<std::string>& member_ids) const;
   std::vector<GroupRecord> tombstones() const;
 
@@ -136,6 +140,7 @@ class StreamsGroup {
   std::optional<Topology> topology_;
   std::map<std::string, std::string, std::less<>> readers_;  // input topic -> subtopology
   Members members_;
+  std::map<std::string, std::string> static_members_;  // instance id -> member id
   size_t members_with_endpoint_ = 0;
   std::map<std::string, TaskSet, std::less<>> targets_;
   // Of tasks that are assigned or being closed. While a compacted log is read, an active task may

@@ -87,6 +87,12 @@ const StreamsMember* StreamsGroup::member(std::string_view member_id) const {
   return found == members_.end() ? nullptr : &found->second;
 }
 
+const StreamsMember* StreamsGroup::static_member(
+    const std::optional<std::string>& instance_id) const {
+  const auto found = instance_id ? static_members_.find(*instance_id) : static_members_.end();
+  return found == static_members_.end() ? nullptr : member(found->second);
+}
+
 const TaskSet* StreamsGroup::target_of(std::string_view member_id) const {
   const auto found = targets_.find(member_id);
   return found == targets_.end() ? nullptr : &found->second;

@@ -47,12 +47,14 @@ struct StreamThread {
   int32_t epoch = joining_epoch;
   int32_t endpoint_epoch = 0;
   TaskSet tasks = {};
+  std::optional<std::string> instance_id = {};
 
   StreamsGroupHeartbeatRequest heartbeat() const {
     StreamsGroupHeartbeatRequest request{.group_id = "g",
                                          .member_id = id,
                                          .member_epoch = epoch,
-                                         .endpoint_information_epoch = endpoint_epoch};
+                                         .endpoint_information_epoch = endpoint_epoch,
+                                         .instance_id = instance_id};
     list_tasks(tasks, request.active_tasks.emplace(), request.standby_tasks.emplace(),
                request.warmup_tasks.emplace());
     if (epoch == joining_epoch) {

@@ -2,9 +2,10 @@
 // count of streams_model.h. Task 1_0 is partition 0 of subtopology 1; (1_0) is its standby.
 //
 //   stream A join    [process=A endpoint= source=t topology=0]     topology: its epoch
+//                    [instance=]
 //   stream A beat    [epoch=current] [silent] [shutdown]           silent: it does not report its tasks
 //                    [idle]                                        it reports no active task
-//   stream A leave   [shutdown]
+//   stream A leave   [shutdown] [back]                             back: a static member will return
 //   refuse-topic words      the controller does not create it
 //   group-config streams.num.standby.replicas=1
 #include <fmt/format.h>
@@ -47,11 +48,14 @@ void GroupTranscript::stream(const Command& command) {
   };
   if (says("join")) {
     threads_[who] = {who, command.option("process", who)};
+    if (command.options.contains("instance")) {
+      threads_[who].instance_id = command.option("instance", "");
+    }
     note_member_id(who, who);
   }
   StreamsGroupHeartbeatRequest request = threads_.at(who).heartbeat();
   request.member_epoch = says("leave")
-                             ? leaving_epoch
+                             ? (says("back") ? static_leaving_epoch : leaving_epoch)
                              : static_cast<int32_t>(command.number("epoch", request.member_epoch));
   request.shutdown_application = says("shutdown");
   if (says("join")) {
