@@ -49,6 +49,7 @@ inline constexpr size_t subtopologies_max = 500;
 inline constexpr size_t partitions_per_topology_max = 20'000;
 inline constexpr size_t topology_name_bytes_max = 255;  // ids that are kept once for each task
 inline constexpr size_t task_bytes = 420;
+inline constexpr size_t task_offset_bytes = 100;
 inline constexpr size_t client_tags_max = 100;
 inline constexpr size_t status_bytes_max = 2'000;  // longer explanations are cut
 

@@ -259,7 +259,7 @@ void GroupShard::stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now
   }
   finish_parked(purpose, error, out);
   if (purpose.streams_memory && error == ErrorCode::None) {
-    group_as<StreamsGroup>(purpose.decided_for)->remember(*purpose.streams_memory);
+    remember_heartbeat(purpose.decided_for, purpose);
   }
   if (purpose.share_change && error == ErrorCode::None) {
     send_share_change(purpose.share_change);

@@ -72,6 +72,7 @@ struct GroupPurpose {
   bool follows_deletion = false;           // it removes the offsets of deleted topics
   bool downgrades = false;                 // it becomes a classic group
   std::optional<StreamsMemory> streams_memory = {};
+  std::optional<ReportedOffsets> reported_offsets = {};
   std::shared_ptr<ShareStateChange> share_change = {};  // to send once it is stored
 };
 
@@ -253,6 +254,8 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
     group.deadlines().heard_from(member_id, timeout_ms, now_ms);
   }
   void remove_silent_members(Entry& due, TimeMs now_ms, GroupOutput& out);
+  // Gives a streams group what a heartbeat leaves behind besides its records.
+  void remember_heartbeat(const std::string& group_id, const GroupPurpose& purpose);
   Result<StreamsDecision> decide_streams(const StreamsGroupHeartbeatRequest& request,
                                          const Joiner& joiner, TimeMs now_ms) const;
   // One for each HeartbeatGroup.

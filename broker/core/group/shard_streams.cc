@@ -48,16 +48,26 @@ void GroupShard::streams_heartbeat(const StreamsGroupHeartbeatRequest& request,
   const bool stays_away = request.member_epoch == static_leaving_epoch;  // Its session runs on.
   if (StreamsGroup* group = group_as<StreamsGroup>(id); group != nullptr && !stays_away) {
     begin_session(*group, request.member_id, now_ms);
-    if (decided->records.empty()) {  // otherwise stored() does it
-      group->remember(decided->memory);
-    }
   }
   Decision decision{.records = std::move(decided->records),
                     .reply = GroupReply{joiner.reply_to, std::move(decided->response)}};
   decision.purpose.from = joiner.client();
   decision.purpose.decided_by = stays_away ? "" : request.member_id;
   decision.purpose.streams_memory = std::move(decided->memory);
+  decision.purpose.reported_offsets = std::move(decided->reported);
+  if (decision.records.empty()) {  // otherwise stored() does it
+    remember_heartbeat(id, decision.purpose);
+  }
   decide_for(id, std::move(decision), out);
+}
+
+void GroupShard::remember_heartbeat(const std::string& group_id, const GroupPurpose& purpose) {
+  StreamsGroup& group = *group_as<StreamsGroup>(group_id);
+  group.remember(*purpose.streams_memory);
+  if (purpose.reported_offsets) {
+    group.remember(*purpose.reported_offsets);
+    count(*entry(group_id));
+  }
 }
 
 // A classic group without members becomes a streams group, and keeps its offsets.

@@ -68,6 +68,7 @@ class StreamsHeartbeat {
   void leave();
   Result<> check_member_epoch() const;
   bool update_member();
+  void update_offsets();
   Result<> update_topology();
   Result<> update_plan();
   Result<> check_running_tasks() const;
@@ -109,6 +110,7 @@ Result<StreamsDecision> StreamsHeartbeat::decide() && {
     decision_.records = group_.replacement_of(known_->id, member_);
   }
   const bool member_changed = update_member();
+  update_offsets();
   TRY(update_topology());
   TRY(update_plan());
   TRY(check_running_tasks());
@@ -226,6 +228,21 @@ bool StreamsHeartbeat::update_member() {
          placement(known_->metadata) != placement(said);
 }
 
+void StreamsHeartbeat::update_offsets() {
+  if (!request_.task_offsets && !request_.task_end_offsets) {
+    return;
+  }
+  ReportedOffsets& reported = decision_.reported.emplace(group_.offsets_of(member_.id));
+  decision_.freed_bytes += reported.bytes();
+  if (const auto& list = request_.task_offsets) {
+    reported.offsets = std::make_shared<const TaskOffsets>(to_task_offsets(*list));
+  }
+  if (const auto& list = request_.task_end_offsets) {
+    reported.end_offsets = std::make_shared<const TaskOffsets>(to_task_offsets(*list));
+  }
+  decision_.added_bytes += reported.bytes();
+}
+
 // The first member's topology stays until the group is deleted.
 Result<> StreamsHeartbeat::update_topology() {
   if (!group_.topology()) {
@@ -320,7 +337,9 @@ void StreamsHeartbeat::retarget() {
   const std::vector<const StreamsMember*> members = everybody();
   std::vector<TaskCandidate> candidates;
   for (const StreamsMember* member : members) {
-    candidates.push_back({member->metadata.process_id, last_target_of(*member)});
+    const bool reports = member == &member_ && decision_.reported;
+    candidates.push_back({member->metadata.process_id, last_target_of(*member),
+                          (reports ? *decision_.reported : group_.offsets_of(member->id)).offsets});
   }
   std::vector<TaskSet> targets =
       assign_tasks(candidates, plan(), around_.settings.standby_replicas);

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,7 @@ struct StreamsSurroundings {
 struct StreamsDecision {
   std::vector<GroupRecord> records;
   StreamsMemory memory;  // the group's, once the records are stored
+  std::optional<ReportedOffsets> reported;  // the member's, if the heartbeat has any
   StreamsGroupHeartbeatResponse response;
   std::vector<CreateTopicsRequest::CreatableTopic> topics_to_create;
   size_t added_bytes = 0;  // to the group's memory, by the records

@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <set>
 #include <string_view>
+#include <utility>
 
 #include "broker/base/text.h"
 #include "broker/core/group/epochs.h"
@@ -39,14 +41,26 @@ bool is_too_long(const ReportedTasks& list) {
          });
 }
 
-// Apache Kafka 4.3 has the fields for these, and not the rules.
-Result<> check_features(const StreamsGroupHeartbeatRequest& request) {
-  return refuse_first({
-      {request.task_offsets.has_value(), "TaskOffsets are not supported yet."},
-      {request.task_end_offsets.has_value(), "TaskEndOffsets are not supported yet."},
-      {request.warmup_tasks && !request.warmup_tasks->empty(),
-       "WarmupTasks are not supported yet."},
-  });
+Result<> check_offsets(
+    const std::optional<std::vector<StreamsGroupHeartbeatRequest::TaskOffset>>& list) {
+  if (!list) {
+    return {};
+  }
+  std::set<std::pair<std::string_view, int32_t>> seen;
+  for (const auto& [subtopology, partition, offset] : *list) {
+    if (seen.size() >= partitions_per_topology_max ||
+        subtopology.size() > topology_name_bytes_max) {
+      return fail(ErrorCode::InvalidRequest,
+                  "The member reports more task offsets than a topology can have.");
+    }
+    if (!seen.emplace(subtopology, partition).second) {
+      return fail(
+          ErrorCode::InvalidRequest,
+          fmt::format("Task offsets contain a duplicate entry for subtopology {} and partition {}.",
+                      subtopology, partition));
+    }
+  }
+  return {};
 }
 
 Result<> check_join(const StreamsGroupHeartbeatRequest& request) {
@@ -73,7 +87,8 @@ Result<> check_later_heartbeat(const StreamsGroupHeartbeatRequest& request) {
       {request.standby_tasks.has_value() != reports || request.warmup_tasks.has_value() != reports,
        "If one task-type is non-null, all must be non-null."},
       {request.topology.has_value(), "Topology can only be provided when (re-)joining."},
-      {is_too_long(request.active_tasks) || is_too_long(request.standby_tasks),
+      {is_too_long(request.active_tasks) || is_too_long(request.standby_tasks) ||
+           is_too_long(request.warmup_tasks),
        "The member reports more tasks than a topology can have."},
   });
 }
@@ -98,8 +113,9 @@ Result<> check_streams_heartbeat(const StreamsGroupHeartbeatRequest& request) {
   if (request.topology) {
     TRY(check_topology(*request.topology));
   }
-  TRY(check_features(request));
   TRY(check_names(request));
+  TRY(check_offsets(request.task_offsets));
+  TRY(check_offsets(request.task_end_offsets));
   return request.member_epoch == joining_epoch ? check_join(request)
                                                : check_later_heartbeat(request);
 }

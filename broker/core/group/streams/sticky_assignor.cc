@@ -1,6 +1,7 @@
 #include "broker/core/group/streams/sticky_assignor.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 #include <tuple>
@@ -11,6 +12,37 @@
 namespace kafka {
 
 namespace {
+
+// The members that have a task's state, by task and role, with the best first.
+std::multimap<StreamsTask, size_t> former_owners_among(const std::vector<TaskCandidate>& members) {
+  struct Claim {
+    StreamsTask task;
+    size_t member;
+    std::pair<bool, int64_t> rank;  // whether the task was in its target, and its reported offset
+  };
+  static const TaskSet no_tasks;
+  static const TaskOffsets no_offsets;
+  std::vector<Claim> claims;
+  for (size_t i = 0; i < members.size(); ++i) {
+    const TaskSet& target = members[i].last_target != nullptr ? *members[i].last_target : no_tasks;
+    const TaskOffsets& offsets = members[i].offsets ? *members[i].offsets : no_offsets;
+    for (const StreamsTask& task : target) {
+      const auto reported = offsets.find(task.as(TaskRole::Active));
+      claims.push_back({task, i, {true, reported != offsets.end() ? reported->second : 0}});
+    }
+    for (const auto& [task, offset] : offsets) {
+      if (!target.contains(task) && !target.contains(task.as(TaskRole::Standby))) {
+        claims.push_back({task.as(TaskRole::Standby), i, {false, offset}});
+      }
+    }
+  }
+  std::ranges::stable_sort(claims, std::greater<>{}, &Claim::rank);
+  std::multimap<StreamsTask, size_t> owners;
+  for (const Claim& claim : claims) {
+    owners.emplace(claim.task, claim.member);
+  }
+  return owners;
+}
 
 class StickyAssignor {
  public:
@@ -51,14 +83,9 @@ class StickyAssignor {
 };
 
 StickyAssignor::StickyAssignor(const std::vector<TaskCandidate>& members)
-    : members_(members), targets_(members.size()) {
+    : members_(members), former_owners_(former_owners_among(members)), targets_(members.size()) {
   for (size_t i = 0; i < members.size(); ++i) {
     processes_[members[i].process_id].members.emplace(0, i);
-    if (members[i].last_target != nullptr) {
-      for (const StreamsTask& task : *members[i].last_target) {
-        former_owners_.emplace(task, i);
-      }
-    }
   }
   for (const auto& [id, process] : processes_) {
     loads_.insert(load_of(id));

@@ -70,6 +70,8 @@ void StreamsGroup::apply(const StreamsMemberRecord& record, TimeMs now_ms) {
   }
   set_tasks(member, {});
   bytes_ -= 4 * id.size();
+  bytes_ -= offsets_of(id).bytes();
+  reported_offsets_.erase(id);
   deadlines_.remove(id);
   members_.erase(id);
   if (members_.empty()) {
@@ -201,6 +203,18 @@ void StreamsGroup::remember(StreamsMemory memory) {
   if (members_.empty()) {
     memory_.shutdown_by.clear();
   }
+}
+
+void StreamsGroup::remember(ReportedOffsets reported) {
+  ReportedOffsets& known = reported_offsets_[reported.member_id];
+  bytes_ -= known.bytes();
+  known = std::move(reported);
+  bytes_ += known.bytes();
+}
+
+ReportedOffsets StreamsGroup::offsets_of(const std::string& member_id) const {
+  const auto found = reported_offsets_.find(member_id);
+  return found != reported_offsets_.end() ? found->second : ReportedOffsets{member_id};
 }
 
 void StreamsGroup::creation_failed(const std::string& topic, const std::string& why,

@@ -30,6 +30,7 @@
 #include "broker/core/group/records.h"
 #include "broker/core/group/streams/member.h"
 #include "broker/core/group/streams/settings.h"
+#include "broker/core/group/streams/task_offsets.h"
 #include "broker/core/group/streams/topology.h"
 #include "protocol/api/89_streams_group_describe.h"
 
@@ -68,6 +69,8 @@ class StreamsGroup {
   int32_t session_timeout_ms(std::string_view member_id, const MetadataImage& image) const;
   const StreamsMemory& memory() const { return memory_; }
   void remember(StreamsMemory memory);
+  void remember(ReportedOffsets reported);
+  ReportedOffsets offsets_of(const std::string& member_id) const;
   void note_checked(uint64_t topics_version) { memory_.topics_version = topics_version; }
   // The controller refused an internal topic. Members are told why, until the next attempt is due.
   void creation_failed(const std::string& topic, const std::string& why, int64_t retry_at_ms);
@@ -148,6 +151,7 @@ class StreamsGroup {
   std::map<StreamsTask, std::set<std::string>> owners_;
   MemberDeadlines deadlines_;
   StreamsMemory memory_;
+  std::map<std::string, ReportedOffsets> reported_offsets_;  // by member
   std::map<std::string, CreationError> creation_errors_;  // by topic
   size_t bytes_ = 0;
   bool deleting_ = false;

@@ -38,7 +38,18 @@ Described::Topology described(const Topology& topology, const TopologyPlan* plan
   return {topology.epoch, std::move(shown)};
 }
 
-Described::Member described(const StreamsMember& member, const TaskSet* target) {
+std::vector<Described::TaskOffset> described(const TaskOffsets* offsets) {
+  std::vector<Described::TaskOffset> shown;
+  if (offsets != nullptr) {
+    for (const auto& [task, offset] : *offsets) {
+      shown.push_back({task.subtopology, task.partition, offset});
+    }
+  }
+  return shown;
+}
+
+Described::Member described(const StreamsMember& member, const TaskSet* target,
+                            const ReportedOffsets& reported) {
   const auto& metadata = member.metadata;
   Described::Member shown{.member_id = member.id,
                           .member_epoch = member.epoch,
@@ -54,7 +65,11 @@ Described::Member described(const StreamsMember& member, const TaskSet* target) 
   for (const auto& [key, value] : metadata.client_tags) {
     shown.client_tags.push_back({key, value});
   }
-  shown.assignment = task_lists<Described::Assignment>(member.assigned | std::views::keys);
+  shown.task_offsets = described(reported.offsets.get());
+  shown.task_end_offsets = described(reported.end_offsets.get());
+  OwnedTasks held = member.assigned;  // until it confirms that it closed them
+  held.insert(member.revoking.begin(), member.revoking.end());
+  shown.assignment = task_lists<Described::Assignment>(held | std::views::keys);
   if (target != nullptr) {
     shown.target_assignment = task_lists<Described::Assignment>(*target);
   }
@@ -128,7 +143,7 @@ StreamsGroup::Description StreamsGroup::describe(const MetadataImage& /*image*/)
     shown.topology = described(*topology_, is_ready ? memory_.plan.get() : nullptr);
   }
   for (const auto& [member_id, member] : members_) {
-    shown.members.push_back(described(member, target_of(member_id)));
+    shown.members.push_back(described(member, target_of(member_id), offsets_of(member_id)));
   }
   return shown;
 }

@@ -2,10 +2,11 @@
 // count of streams_model.h. Task 1_0 is partition 0 of subtopology 1; (1_0) is its standby.
 //
 //   stream A join    [process=A endpoint= source=t topology=0]     topology: its epoch
-//                    [instance=]
+//                    [instance= state=0_0:5,1_0:9]                 state: its task offsets
 //   stream A beat    [epoch=current] [silent] [shutdown]           silent: it does not report its tasks
 //                    [idle]                                        it reports no active task
 //   stream A leave   [shutdown] [back]                             back: a static member will return
+//   threads                 describes the group's members
 //   refuse-topic words      the controller does not create it
 //   group-config streams.num.standby.replicas=1
 #include <fmt/format.h>
@@ -13,6 +14,7 @@
 
 #include <ranges>
 
+#include "broker/base/text.h"
 #include "tests/unit/core/group/transcript_fixture.h"
 
 namespace kafka::test {
@@ -71,7 +73,26 @@ void GroupTranscript::stream(const Command& command) {
   if (command.options.contains("endpoint")) {
     request.user_endpoint = {command.option("endpoint", ""), 80};
   }
+  if (command.options.contains("state")) {
+    request.task_offsets.emplace();
+    for (const std::string& item : split_at(',', command.option("state", ""))) {
+      request.task_offsets->push_back(
+          {item.substr(0, 1), std::stoi(item.substr(2)), std::stoll(split_at(':', item).at(1))});
+    }
+  }
   drive(coordinator_->streams_heartbeat(request, {who, "/h"}, ask(who, 0), now_ms_));
+}
+
+void GroupTranscript::describe_threads(const Command& /*command*/) {
+  const auto group = coordinator_->describe_as<StreamsGroup>("g");
+  for (const auto& member : group.members) {
+    const auto& [active, standby, warmup] = member.assignment;
+    std::string line = member.member_id + " has " + task_names(to_task_set(active, standby, warmup));
+    for (const auto& [subtopology, partition, offset] : member.task_offsets) {
+      line += fmt::format(", {}_{} at {}", subtopology, partition, offset);
+    }
+    say(line);
+  }
 }
 
 void GroupTranscript::refuse_topic(const Command& command) {

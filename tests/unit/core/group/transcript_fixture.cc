@@ -174,6 +174,7 @@ void GroupTranscript::run_request(const Command& command) {
       {"describe", &GroupTranscript::describe},
       {"list", &GroupTranscript::list},
       {"stream", &GroupTranscript::stream},
+      {"threads", &GroupTranscript::describe_threads},
       {"refuse-topic", &GroupTranscript::refuse_topic},
       {"group-config", &GroupTranscript::set_group_config},
       {"share", &GroupTranscript::share},

@@ -96,6 +96,7 @@ class GroupTranscript {
   void list(const Command& command);
 
   void stream(const Command& command);
+  void describe_threads(const Command& command);
   void refuse_topic(const Command& command);
   void set_group_config(const Command& command);
   void show(const std::string& who, const StreamsGroupHeartbeatResponse& response);
