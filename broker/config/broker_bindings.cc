@@ -116,6 +116,7 @@ constexpr Binding<BrokerConfig> bindings[] = {
     {"group.streams.max.size", &B::group_streams_max_size},
     {"group.streams.acceptable.recovery.lag", &B::group_streams_acceptable_recovery_lag},
     {"group.streams.task.offset.interval.ms", &B::group_streams_task_offset_interval_ms},
+    {"group.streams.min.task.offset.interval.ms", &B::group_streams_min_task_offset_interval_ms},
     {"group.streams.rack.aware.assignment.tags", &B::group_streams_rack_aware_assignment_tags},
     {"group.consumer.session.timeout.ms", &B::group_consumer_session_timeout_ms},
     {"group.consumer.heartbeat.interval.ms", &B::group_consumer_heartbeat_interval_ms},

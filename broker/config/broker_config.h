@@ -167,6 +167,7 @@ class BrokerConfig {
   int32_t group_streams_max_size = 0;
   int64_t group_streams_acceptable_recovery_lag = 0;
   int32_t group_streams_task_offset_interval_ms = 0;
+  int32_t group_streams_min_task_offset_interval_ms = 0;
   std::vector<std::string> group_streams_rack_aware_assignment_tags;
   int32_t group_consumer_session_timeout_ms = 0;
   int32_t group_consumer_heartbeat_interval_ms = 0;

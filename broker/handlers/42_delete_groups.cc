@@ -4,7 +4,7 @@
 // A share group first loses its state at the share coordinators. If that fails, the group stays, and
 // COORDINATOR_LOAD_IN_PROGRESS makes the client try again.
 //
-//   v2  flexible
+//   v2  flexible    v3  an error message, which only Apache Kafka's topology plug-in fills (KIP-1331)
 #include "protocol/api/42_delete_groups.h"
 
 #include <set>

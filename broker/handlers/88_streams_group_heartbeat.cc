@@ -6,6 +6,9 @@
 // A static member leaves with -2, and keeps its tasks.
 //
 // Without streams.version=1 or "streams" in group.coordinator.rebalance.protocols: UNSUPPORTED_VERSION.
+//
+//   v1  a 64-bit acceptable recovery lag; MISSING_CLIENT_TAGS. This broker never asks for a topology's
+//       description (KIP-1331)
 #include "protocol/api/88_streams_group_heartbeat.h"
 
 #include "broker/handlers/group_client.h"

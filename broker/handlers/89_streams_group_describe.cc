@@ -1,5 +1,7 @@
 // StreamsGroupDescribe: state, epochs, topology, members and tasks of streams groups (KIP-1071). Once
 // the topology is ready, its internal topics have the partitions that the broker derived.
+//
+//   v1  the assignor's name; the topology's description is always NOT_STORED (KIP-1331)
 #include "protocol/api/89_streams_group_describe.h"
 
 #include <utility>

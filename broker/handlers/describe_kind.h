@@ -62,6 +62,12 @@ Task describe_kind(Node& node, ReplyTo to, Access access, auto message, bool ena
     } else if (message.include_authorized_operations && group.error_code == 0) {
       group.authorized_operations = access.operations_on(ResourceType::Group, group_id);
     }
+    if constexpr (requires { message.include_topology_description; }) {
+      constexpr int8_t not_stored = 1;  // Apache Kafka stores descriptions only with a plug-in.
+      if (message.include_topology_description && group.error_code == 0) {
+        group.topology_description_status = not_stored;
+      }
+    }
   }
   node.reply(to, response);
 }

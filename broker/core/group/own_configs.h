@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "broker/base/text.h"
 #include "broker/core/controller/image.h"
 
 namespace kafka {
@@ -34,6 +36,21 @@ class OwnConfigs {
     if (const std::string* text = find(name)) {
       std::from_chars(text->data(), text->data() + text->size(), value);
       value = std::clamp(value, bounds.min, bounds.max);
+    }
+  }
+  void take_number(std::string_view name, int64_t& value) const {
+    if (const std::string* text = find(name)) {
+      std::from_chars(text->data(), text->data() + text->size(), value);
+    }
+  }
+  void take_list(std::string_view name, std::vector<std::string>& items) const {
+    if (const std::string* text = find(name)) {
+      items.clear();
+      for (const std::string& item : split_at(',', *text)) {
+        if (!trim(item).empty()) {
+          items.emplace_back(trim(item));
+        }
+      }
     }
   }
 

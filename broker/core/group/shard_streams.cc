@@ -87,7 +87,8 @@ Result<StreamsDecision> GroupShard::decide_streams(const StreamsGroupHeartbeatRe
                                    joiner.client_id,
                                    joiner.client_host,
                                    now_ms,
-                                   joiner.may_use};
+                                   joiner.may_use,
+                                   joiner.reply_to.api_version};
   if (known != nullptr && !converts) {
     return decide_streams_heartbeat(*known->as<StreamsGroup>(), request, around);
   }

@@ -51,10 +51,14 @@ StreamsGroupSettings streams_group_settings(const BrokerConfig& config) {
   settings.assignment_interval_ms = config.group_streams_assignment_interval_ms;
   settings.initial_rebalance_delay_ms = config.group_streams_initial_rebalance_delay_ms;
   settings.standby_replicas = config.group_streams_num_standby_replicas;
+  settings.task_offset_interval_ms = config.group_streams_task_offset_interval_ms;
+  settings.acceptable_recovery_lag = config.group_streams_acceptable_recovery_lag;
+  settings.required_tags = config.group_streams_rack_aware_assignment_tags;
   settings.session_timeout_bounds = group_bounds(config, "streams", "session.timeout.ms");
   settings.heartbeat_interval_bounds = group_bounds(config, "streams", "heartbeat.interval.ms");
   settings.assignment_interval_bounds = group_bounds(config, "streams", "assignment.interval.ms");
   settings.standby_replicas_bounds = {0, config.group_streams_max_standby_replicas};
+  settings.task_offset_interval_bounds.min = config.group_streams_min_task_offset_interval_ms;
   settings.max_size =
       std::min(config.group_streams_max_size, static_cast<int32_t>(members_per_group_max));
   return settings;

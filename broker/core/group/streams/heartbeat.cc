@@ -78,6 +78,7 @@ class StreamsHeartbeat {
   Result<> reconcile();
   void tell_tasks();
   void tell_obstacle();
+  void tell_missing_tags();
 
   const StreamsGroup& group_;
   const StreamsGroupHeartbeatRequest& request_;
@@ -127,6 +128,7 @@ Result<StreamsDecision> StreamsHeartbeat::decide() && {
                      "for the entire application.",
                      shutdown_by));
   }
+  tell_missing_tags();
   return std::move(decision_);
 }
 
@@ -300,6 +302,10 @@ void StreamsHeartbeat::update_group_epoch(bool member_changed) {
   metadata_.validated_topology_epoch = plan().obstacle ? -1 : topology().epoch;
   metadata_.last_assignment_configs.emplace().push_back(
       {"num.standby.replicas", std::to_string(around_.settings.standby_replicas)});
+  if (const auto& tags = around_.settings.required_tags; !tags.empty()) {
+    metadata_.last_assignment_configs->push_back(
+        {"rack.aware.assignment.tags", join_with(",", tags)});
+  }
   if (member_changed || metadata_ != group_.metadata()) {
     metadata_.epoch += 1;
     decision_.records.emplace_back(StreamsEpochRecord{{group_.id()}, metadata_});
@@ -382,6 +388,8 @@ void StreamsHeartbeat::tell_tasks() {
   StreamsGroupHeartbeatResponse& response = decision_.response;
   response.member_epoch = member_.epoch;
   response.heartbeat_interval_ms = around_.settings.heartbeat_interval_ms;
+  response.task_offset_interval_ms = around_.settings.task_offset_interval_ms;
+  response.acceptable_recovery_lag = around_.settings.acceptable_recovery_lag;
   const auto assigned = member_.assigned | std::views::keys;
   const bool changed = known_ == nullptr || known_->assigned != member_.assigned;
   // A member that reports other tasks may have missed a response. Apache Kafka 4.4.0 does not repeat it.
@@ -428,6 +436,19 @@ void StreamsHeartbeat::tell_obstacle() {
   tell(code, failures.empty()
                  ? detail
                  : fmt::format("{}; Creation failed: {}.", detail, first_few(failures, "more")));
+}
+
+void StreamsHeartbeat::tell_missing_tags() {
+  std::vector<std::string> missing = around_.settings.required_tags;
+  for (const auto& tag : member_.metadata.client_tags) {
+    std::erase(missing, tag.key);
+  }
+  if (!missing.empty() && around_.api_version >= 1) {
+    tell(StreamsStatus::MissingClientTags,
+         fmt::format("Missing required client tags for rack-aware standby assignment: [{}]. "
+                     "Configure them via 'client.tag.<tagKey>' in your Streams config.",
+                     shortened(join_with(", ", missing), status_bytes_max)));
+  }
 }
 
 }  // namespace

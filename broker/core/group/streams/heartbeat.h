@@ -26,6 +26,7 @@ struct StreamsSurroundings {
   const std::string& client_host;
   TimeMs now_ms;
   std::function<bool(std::string_view topic)> may_create = {};  // If empty, it may create all.
+  int16_t api_version = 0;
 };
 
 struct StreamsDecision {

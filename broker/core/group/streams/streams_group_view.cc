@@ -138,6 +138,7 @@ StreamsGroup::Description StreamsGroup::describe(const MetadataImage& /*image*/)
                     .group_state = std::string(state_name()),
                     .group_epoch = metadata_.epoch,
                     .assignment_epoch = assignment_epoch()};
+  shown.assignor_name = "sticky";
   if (topology_) {
     const bool is_ready = memory_.plan && !memory_.plan->obstacle;
     shown.topology = described(*topology_, is_ready ? memory_.plan.get() : nullptr);

@@ -36,6 +36,7 @@ struct StreamsStatus {
     MissingInternalTopics = 3,
     ShutdownApplication = 4,
     AssignmentDelayed = 5,
+    MissingClientTags = 6,  // Clients of version 0 throw at it.
   };
   Code code;
   std::string detail;

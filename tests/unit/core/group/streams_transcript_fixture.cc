@@ -5,6 +5,7 @@
 //                    [instance= state=0_0:5,1_0:9]                 state: its task offsets
 //   stream A beat    [epoch=current] [silent] [shutdown]           silent: it does not report its tasks
 //                    [idle]                                        it reports no active task
+//                    [tag= v=1]                                    tag: the key of its client tag
 //   stream A leave   [shutdown] [back]                             back: a static member will return
 //   threads                 describes the group's members
 //   refuse-topic words      the controller does not create it
@@ -80,7 +81,11 @@ void GroupTranscript::stream(const Command& command) {
           {item.substr(0, 1), std::stoi(item.substr(2)), std::stoll(split_at(':', item).at(1))});
     }
   }
-  drive(coordinator_->streams_heartbeat(request, {who, "/h"}, ask(who, 0), now_ms_));
+  if (command.options.contains("tag")) {
+    request.client_tags.emplace().push_back({command.option("tag", ""), "1"});
+  }
+  const auto version = static_cast<int16_t>(command.number("v", 1));
+  drive(coordinator_->streams_heartbeat(request, {who, "/h"}, ask(who, version), now_ms_));
 }
 
 void GroupTranscript::describe_threads(const Command& /*command*/) {
