@@ -11,26 +11,14 @@
 #include "broker/core/group/consumer/topics.h"
 #include "broker/core/group/epochs.h"
 #include "broker/core/group/heartbeat_sender.h"
-#include "broker/core/group/limits.h"
 #include "broker/core/group/streams/endpoints.h"
+#include "broker/core/group/streams/member_metadata.h"
+#include "broker/core/group/streams/statuses.h"
 #include "broker/core/group/streams/sticky_assignor.h"
 
 namespace kafka {
 
 namespace {
-
-// Apache Kafka's coordinator cannot load a record that has a key twice.
-auto tags_by_key(const std::vector<StreamsGroupHeartbeatRequest::KeyValue>& sent) {
-  std::map<std::string, std::string> by_key;
-  for (const auto& [key, value] : sent) {
-    by_key[key] = value;
-  }
-  std::vector<StreamsGroupMemberMetadataValue::KeyValue> tags;
-  for (const auto& [key, value] : by_key) {
-    tags.push_back({key, value});
-  }
-  return tags;
-}
 
 // Only looks at the group, and collects a decision.
 class StreamsHeartbeat {
@@ -77,8 +65,6 @@ class StreamsHeartbeat {
   void retarget();
   Result<> reconcile();
   void tell_tasks();
-  void tell_obstacle();
-  void tell_missing_tags();
 
   const StreamsGroup& group_;
   const StreamsGroupHeartbeatRequest& request_;
@@ -121,14 +107,19 @@ Result<StreamsDecision> StreamsHeartbeat::decide() && {
   }
   TRY(reconcile());
   tell_tasks();
-  tell_obstacle();
+  if (plan().obstacle) {
+    tell(plan().obstacle->code,
+         obstacle_detail(group_, plan(), around_, decision_.topics_to_create));
+  }
   if (!shutdown_by.empty()) {
     tell(StreamsStatus::ShutdownApplication,
          fmt::format("Streams group member {} encountered a fatal error and requested a shutdown "
                      "for the entire application.",
                      shutdown_by));
   }
-  tell_missing_tags();
+  if (auto detail = missing_tags_detail(member_, around_)) {
+    tell(StreamsStatus::MissingClientTags, std::move(*detail));
+  }
   return std::move(decision_);
 }
 
@@ -193,29 +184,10 @@ Result<> StreamsHeartbeat::check_member_epoch() const {
                   sent > member_.epoch ? "greater" : "smaller", sent, member_.epoch));
 }
 
-// Except in a join, null fields did not change since the last heartbeat. Returns whether the group
-// needs a new assignment.
+// Returns whether the group needs a new assignment.
 bool StreamsHeartbeat::update_member() {
   auto& said = member_.metadata;
-  if (joins()) {
-    said.rack_id.reset();
-    said.user_endpoint.reset();
-  }
-  said.instance_id = request_.instance_id ? request_.instance_id : said.instance_id;
-  said.client_id = around_.client_id;
-  said.client_host = around_.client_host;
-  said.rack_id = request_.rack_id ? request_.rack_id : said.rack_id;
-  said.process_id = request_.process_id.value_or(said.process_id);
-  said.topology_epoch = request_.topology ? request_.topology->epoch : said.topology_epoch;
-  if (request_.rebalance_timeout_ms != -1) {
-    said.rebalance_timeout_ms = request_.rebalance_timeout_ms;
-  }
-  if (const auto& endpoint = request_.user_endpoint) {
-    said.user_endpoint = {endpoint->host, endpoint->port};
-  }
-  if (request_.client_tags) {
-    said.client_tags = tags_by_key(*request_.client_tags);
-  }
+  take_metadata(request_, around_, said);
   if (known_ != nullptr && known_->metadata == said) {
     return false;
   }
@@ -407,47 +379,6 @@ void StreamsHeartbeat::tell_tasks() {
     response.partitions_by_user_endpoint = partitions_by_endpoint(
         group_.has_endpoints() ? everybody() : std::vector<const StreamsMember*>{&member_}, plan(),
         around_.image);
-  }
-}
-
-void StreamsHeartbeat::tell_obstacle() {
-  if (!plan().obstacle) {
-    return;
-  }
-  const auto& [code, detail] = *plan().obstacle;
-  std::vector<std::string> denied;
-  for (const auto& topic : plan().missing) {
-    if (around_.may_create && !around_.may_create(topic.name)) {
-      denied.push_back(topic.name);
-    }
-  }
-  if (!denied.empty()) {
-    return tell(code, fmt::format("{}; Unauthorized to CREATE on topics {}.", detail,
-                                  shortened(join_with(", ", denied), status_bytes_max)));
-  }
-  std::vector<std::string> failures;
-  for (const auto& topic : plan().missing) {
-    if (const std::string* why = group_.creation_error(topic.name, around_.now_ms)) {
-      failures.push_back(fmt::format("{} ({})", topic.name, *why));
-    } else {
-      decision_.topics_to_create.push_back(topic);
-    }
-  }
-  tell(code, failures.empty()
-                 ? detail
-                 : fmt::format("{}; Creation failed: {}.", detail, first_few(failures, "more")));
-}
-
-void StreamsHeartbeat::tell_missing_tags() {
-  std::vector<std::string> missing = around_.settings.required_tags;
-  for (const auto& tag : member_.metadata.client_tags) {
-    std::erase(missing, tag.key);
-  }
-  if (!missing.empty() && around_.api_version >= 1) {
-    tell(StreamsStatus::MissingClientTags,
-         fmt::format("Missing required client tags for rack-aware standby assignment: [{}]. "
-                     "Configure them via 'client.tag.<tagKey>' in your Streams config.",
-                     shortened(join_with(", ", missing), status_bytes_max)));
   }
 }
 

@@ -6,6 +6,7 @@
 //   4. The member takes a step toward its target (member.h).
 //
 // heartbeat_checks.cc  requests that no group accepts       heartbeat.cc  the steps
+// member_metadata.h    what step 1 stores                   statuses.h    what the response explains
 #pragma once
 
 #include <cstdint>
