@@ -134,6 +134,23 @@ bool gives_a_stable_group_a_standby_task(Trial& trial) {
   return has_any(second.heartbeat().standby_tasks);
 }
 
+template <auto field>
+bool tells_a_stream_thread(Trial& trial) {
+  start_coordinator(trial);
+  StreamsMember member(trial, first_id);
+  member.join();
+  trial.change();
+  return member.heartbeat().*field == to_int(trial.row().after);
+}
+
+bool tells_a_stream_thread_of_its_missing_tag(Trial& trial) {
+  start_coordinator(trial);
+  StreamsMember member(trial, first_id);
+  require(member.join().status->empty(), "the member has no status at first");
+  trial.change();
+  return !member.heartbeat().status->empty();
+}
+
 // --- records of a share group
 
 class ShareConsumer {
@@ -277,6 +294,12 @@ std::vector<Row> rows_of_groups() {
   std::vector<Row> rows = {
       {Group, "streams.initial.rebalance.delay.ms", "0", "5000", delays_the_next_first_member},
       {Group, "streams.num.standby.replicas", "0", "1", gives_a_stable_group_a_standby_task},
+      {Group, "streams.acceptable.recovery.lag", "10000", "5",
+       tells_a_stream_thread<&StreamsGroupHeartbeatResponse::acceptable_recovery_lag>},
+      {Group, "streams.task.offset.interval.ms", "60000", "20000",
+       tells_a_stream_thread<&StreamsGroupHeartbeatResponse::task_offset_interval_ms>},
+      {Group, "streams.rack.aware.assignment.tags", "", "zone",
+       tells_a_stream_thread_of_its_missing_tag},
 
       {Group, "share.auto.offset.reset", "latest", "earliest",
        starts_a_joined_group_at_the_beginning},
