@@ -124,6 +124,8 @@ constexpr std::array refusable_apis{
     refusable<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>,
     refusable<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>,
     refusable<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>,
+    refusable<StreamsGroupTopologyDescriptionUpdateRequest,
+              StreamsGroupTopologyDescriptionUpdateResponse>,
     // Only a planned fault refuses the following APIs as a whole.
     refusable_by_fault<ListOffsetsRequest, ListOffsetsResponse>,
     refusable_by_fault<MetadataRequest, MetadataResponse>,

@@ -91,6 +91,7 @@ void handle_delete_share_group_state(Node& node, Request& request);
 void handle_read_share_group_state_summary(Node& node, Request& request);
 void handle_streams_group_heartbeat(Node& node, Request& request);
 void handle_streams_group_describe(Node& node, Request& request);
+void handle_streams_group_topology_description_update(Node& node, Request& request);
 void handle_describe_share_group_offsets(Node& node, Request& request);
 void handle_alter_share_group_offsets(Node& node, Request& request);
 void handle_delete_share_group_offsets(Node& node, Request& request);
@@ -201,6 +202,8 @@ constexpr std::array rows{
     RegistryRow{ApiKey::DescribeShareGroupOffsets, handle_describe_share_group_offsets, broker},
     RegistryRow{ApiKey::AlterShareGroupOffsets, handle_alter_share_group_offsets, broker},
     RegistryRow{ApiKey::DeleteShareGroupOffsets, handle_delete_share_group_offsets, broker},
+    RegistryRow{ApiKey::StreamsGroupTopologyDescriptionUpdate,
+                handle_streams_group_topology_description_update, broker},
 };
 
 constexpr bool by_key(const RegistryRow& a, const RegistryRow& b) {

@@ -89,7 +89,7 @@ SIMPLE = {
     "T.Describe": "ListOffsets",
     "T.Read": "DescribeProducers",
     "T.Delete": "DeleteRecords",
-    "G.Read": "JoinGroup Heartbeat LeaveGroup SyncGroup",
+    "G.Read": "JoinGroup Heartbeat LeaveGroup SyncGroup StreamsGroupTopologyDescriptionUpdate",
     "G.Describe": "DescribeGroups ConsumerGroupDescribe ShareGroupDescribe StreamsGroupDescribe",
     "G.Delete": "DeleteGroups",
     "G.Read T.Read": "OffsetCommit AlterShareGroupOffsets",

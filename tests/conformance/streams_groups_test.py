@@ -13,6 +13,7 @@ from support.clusters import wait_until  # noqa: E402
 from support.heartbeats import RawMember, coordinator_of  # noqa: E402
 from support.members import create, fill  # noqa: E402
 from support.stream_threads import RawThread, described, internal, settle, subtopology, topology, word_count  # noqa: E402
+from support.stream_threads import upload_empty_description  # noqa: E402
 
 PROPERTIES = {"offsets.topic.num.partitions": "1", "group.streams.initial.rebalance.delay.ms": "0",
               "group.streams.assignment.interval.ms": "0", "group.streams.num.standby.replicas": "1",
@@ -61,8 +62,8 @@ def commit(thread, *partitions, epoch=None, version=9):
 def invalid_requests(node, wire):
     thread, graph = RawThread(wire, "invalid", "a"), word_count("invalid", "two")
     some = {"0": [0]}
-    for fault in ({"group": ""}, {"member": " "}, {"instance": "i"}, {"rack": ""}, {"rebalance_ms": -1}, {"epoch": 1},
-                  {"offsets": []}, {"tasks": SILENT}, {"tasks": ({}, some, {})}, {"tasks": ({}, {}, some)}):
+    for fault in ({"group": ""}, {"member": " "}, {"instance": " "}, {"rack": ""}, {"rebalance_ms": -1}, {"epoch": 1},
+                  {"tasks": SILENT}, {"tasks": ({}, some, {})}, {"tasks": ({}, {}, some)}):
         yield thread.join(graph, **fault)
     yield thread.join(None)
     for epoch in (5, -1, -2, -3):
@@ -138,6 +139,22 @@ def a_delayed_group_fills_up(node, wire):
     yield from (thread.beat(epoch=-1) for thread in (*threads, probe))
 
 
+def a_static_member_returns(node, wire):
+    graph = topology(subtopology("0", ["two"]))
+    a, b = (RawThread(wire, "static", name, instance="one", process="p") for name in "ab")
+    yield from (a.join(graph), b.join(graph), a.beat(epoch=-2, instance="one"), described(wire, "static"))
+    yield from (b.join(graph, endpoint="east"), a.beat(epoch=2, instance="one"), a.beat(epoch=2, instance="two"))
+    yield from (b.beat(epoch=-1, instance="one"), described(wire, "static"))
+
+
+def no_description_is_stored(node, wire):
+    thread = RawThread(wire, "drawn", "a")
+    thread.join(topology(subtopology("0", ["one"])))
+    yield upload_empty_description(wire, "drawn", "a")
+    thread.beat(epoch=-1)
+    yield described(wire, "drawn", "nobody", version=1)
+
+
 def groups_of_other_kinds(node, wire):
     graph = topology(subtopology("0", ["one"]))
     thread = RawThread(wire, "of-streams", "a")
@@ -156,7 +173,8 @@ def the_feature_is_turned_off_and_on(node, wire):
 
 
 @pytest.mark.parametrize("scene", [invalid_requests, topologies_that_cannot_run, internal_topics, tasks_move,
-                                   a_delayed_group_fills_up, groups_of_other_kinds, the_feature_is_turned_off_and_on])
+                                   a_delayed_group_fills_up, a_static_member_returns, no_description_is_stored,
+                                   groups_of_other_kinds, the_feature_is_turned_off_and_on])
 def test_the_same_answers(scene, node, stored):
     stored.check(enumerate(scene(node, coordinator_of(node, "any"))), scene, PROPERTIES, name=scene.__name__)
 

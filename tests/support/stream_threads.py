@@ -11,7 +11,7 @@ import struct
 from support.clusters import wait_until
 from support.heartbeats import Reader, array, text
 
-HEARTBEAT, DESCRIBE = 88, 89
+HEARTBEAT, DESCRIBE, UPDATE_DESCRIPTION = 88, 89, 93
 NO_TASKS = ({}, {}, {})
 NULL, PRESENT, NO_TAGS = b"\xff", b"\1", b"\0"
 
@@ -94,9 +94,15 @@ def heartbeat(wire, group, member, epoch, endpoint_epoch=0, instance=None, rack=
     return AnswerReader(wire.ask_bytes(HEARTBEAT, 0, body)).answer()
 
 
-def described(wire, *groups):
+def described(wire, *groups, version=0):
+    """The bytes of the response. Version 1 asks for the topology's description, too."""
+    return wire.ask_bytes(DESCRIBE, version, array(groups, text) + b"\1" * (1 + version) + NO_TAGS)
+
+
+def upload_empty_description(wire, group, member):
     """The bytes of the response."""
-    return wire.ask_bytes(DESCRIBE, 0, array(groups, text) + b"\1" + NO_TAGS)
+    description = 2 * array([], bytes) + NO_TAGS
+    return wire.ask_bytes(UPDATE_DESCRIPTION, 0, text(group) + text(member) + bytes(4) + description + NO_TAGS)
 
 
 class RawThread:

@@ -149,6 +149,7 @@ constexpr auto rights_by_key = [] {
        .by_handler = true},
       {.key = ApiKey::AlterShareGroupOffsets, .group = Read, .topic = Read},
       {.key = ApiKey::DeleteShareGroupOffsets, .group = Delete, .topic = Read},
+      {.key = ApiKey::StreamsGroupTopologyDescriptionUpdate, .group = Read},
   });
 }();
 static_assert(std::ranges::is_sorted(rights_by_key, {}, &ApiRights::key));
