@@ -109,7 +109,7 @@ std::vector<std::string> ProgramFaults::steps_in(const RequestFrame& request, co
   }
   const auto offsets = request_as<TxnOffsetCommitRequest>(request);
   for (const auto& topic : offsets.topics) {
-    add("TxnOffsetCommit", topic.name, fault.reading);
+    add("TxnOffsetCommit", plan_.topic_named(topic.name, topic.topic_id), fault.reading);
   }
   add_acknowledgements(request_as<ShareFetchRequest>(request));
   add_acknowledgements(request_as<ShareAcknowledgeRequest>(request));

@@ -101,7 +101,7 @@ int64_t FaultPlan::weight(const Fault& fault, const Progress& progress,
     }
   };
   for (const auto& topic : request_as<TxnOffsetCommitRequest>(request).topics) {
-    take_offsets(topic, Uuid{});
+    take_offsets(topic, topic.topic_id);
   }
   for (const auto& topic : request_as<OffsetCommitRequest>(request).topics) {
     take_offsets(topic, topic.topic_id);

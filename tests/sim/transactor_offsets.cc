@@ -100,7 +100,7 @@ TxnOffsetCommitRequest SimTransactor::position_request(const ProducerIdentity& p
   request.group_id = settings_.transactional_id;
   request.producer_id = producer.id;
   request.producer_epoch = producer.epoch;
-  request.topics.push_back({settings_.topic, {{0, position, -1, ""}}});
+  request.topics.push_back({settings_.topic, topic(settings_.topic)->id, {{0, position, -1, ""}}});
   return request;
 }
 

@@ -32,8 +32,10 @@ struct TransactionsTest : NodeTest {
     ASSERT_NO_FATAL_FAILURE(start({{"transaction.state.log.replication.factor", "1"},
                                    {"transaction.state.log.min.isr", "1"},
                                    {"transaction.state.log.num.partitions", "3"}}));
-    create_topic("t", 2);
+    topic_id_ = create_topic("t", 2);
   }
+
+  Uuid topic_id_;
 
   // Asks until the answer is another one than that the coordinator is busy or not ready.
   template <class Response, class Request>
@@ -107,10 +109,11 @@ struct TransactionsTest : NodeTest {
     request.group_id = "g";
     request.producer_id = producer.producer_id;
     request.producer_epoch = producer.producer_epoch;
-    request.topics = {{"t", {{0, offset}}}};
+    request.topics = {{"t", topic_id_, {{0, offset}}}};
     const auto deadline = std::chrono::steady_clock::now() + patience;
     while (true) {
       const auto response = connect().ask<TxnOffsetCommitResponse>(request, version);
+      EXPECT_EQ(response.topics.at(0).topic_id, version >= 6 ? topic_id_ : Uuid());
       const ErrorCode error = error_in(response.topics.at(0).partitions.at(0));
       if (error != ErrorCode::CoordinatorLoadInProgress ||
           std::chrono::steady_clock::now() > deadline) {
@@ -225,6 +228,17 @@ TEST_F(TransactionsTest, OffsetsAreCommittedWithTheirTransaction) {
   await_stable_offset(5);
   ASSERT_EQ(commit_offset("app", producer, 6, 5), ErrorCode::None);
   end("app", producer, false, 5);
+  await_stable_offset(5);
+}
+
+TEST_F(TransactionsTest, NewerClientsNameTheirTopicsById) {
+  find_coordinator("app");
+  find_coordinator("g", group_key);
+  const BatchFields producer = producer_of(init("app"));
+  ASSERT_EQ(commit_offset("app", producer, 5, 6), ErrorCode::None);
+  topic_id_ = Uuid{7, 7};
+  EXPECT_EQ(commit_offset("app", producer, 6, 6), ErrorCode::UnknownTopicId);
+  EXPECT_EQ(error_in(end("app", producer, true, 5)), ErrorCode::None);
   await_stable_offset(5);
 }
 
