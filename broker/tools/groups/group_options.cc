@@ -28,11 +28,11 @@ std::optional<std::string> needs_a_group(const Options& options, const std::stri
   return std::nullopt;
 }
 
-std::optional<std::string> describe_complaint(const Options& options) {
+std::optional<std::string> describe_complaint(const Options& options,
+                                              const std::vector<std::string>& views) {
   if (auto complaint = needs_a_group(options, "describe")) {
     return complaint;
   }
-  const std::vector<std::string> views = {"members", "offsets", "state"};
   if (count_given(options, views) > 1) {
     return "Option [describe] takes at most one of these options: " + in_brackets(views);
   }
@@ -134,8 +134,9 @@ std::optional<std::string> streams_action_complaint(const Options& options) {
     return "Only Option [reset-offsets] accepts [execute] or [dry-run]";
   }
   if (options.has("describe")) {
-    return options.text("state") ? "Option [describe] does not take a value for [state]"
-                                 : describe_complaint(options);
+    return options.text("state")
+               ? "Option [describe] does not take a value for [state]"
+               : describe_complaint(options, {"members", "offsets", "state", "topology"});
   }
   return options.has("delete") ? needs_a_group(options, "delete") : std::nullopt;
 }
@@ -189,7 +190,7 @@ std::optional<std::string> group_options_complaint(const Options& options) {
     return missing;
   }
   if (options.has("describe")) {
-    if (auto complaint = describe_complaint(options)) {
+    if (auto complaint = describe_complaint(options, {"members", "offsets", "state"})) {
       return complaint;
     }
   }
@@ -241,6 +242,7 @@ OptionParser streams_option_parser() {
             "With --delete or --reset-offsets: delete the repartition and changelog topics, too.")
       .flag("offsets", "With --describe: the lag, which is the default.")
       .flag("members", "With --describe: the members and their tasks.")
+      .flag("topology", "With --describe: the topology, if a plug-in of the broker has stored it.")
       .flag("verbose", "With --describe: more columns.")
       .optional_value("state", "states",
                       "With --describe: the state of the group. With --list: print states, only "
@@ -266,7 +268,7 @@ std::optional<std::string> streams_options_complaint(const Options& options) {
 
 std::optional<std::string> unavailable_options(const Options& options) {
   std::vector<std::string> names;
-  for (const char* name : {"members", "offsets", "verbose"}) {
+  for (const char* name : {"members", "offsets", "topology", "verbose"}) {
     if (options.has(name) && !options.has("describe")) {
       names.emplace_back(name);
     }

@@ -1,12 +1,13 @@
 // kafka-streams-groups.sh: list, describe and delete streams groups (KIP-1071); move or delete their
 // offsets; delete their internal topics.
 //
-// As in Apache Kafka 4.3: a command that fails exits with 1, but a group that cannot be deleted or reset is
+// As in Apache Kafka: a command that fails exits with 1, but a group that cannot be deleted or reset is
 // only a line "Error: ..." on stdout. Rows come sorted here.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
 
 #include "broker/client/admin/topic_admin.h"
@@ -73,6 +74,7 @@ class StreamsGroupsCommand {
   StreamsGroupsCommand(AdminClient& client, const Options& options)
       : client_(client), options_(options) {}
   ToolResult<> run();
+  bool lacks_a_topology() const { return lacks_a_topology_; }
 
  private:
   using Strings = std::vector<std::string>;
@@ -90,6 +92,7 @@ class StreamsGroupsCommand {
 
   AdminClient& client_;
   const Options& options_;
+  bool lacks_a_topology_ = false;  // --topology found no description of some group
 };
 
 ToolResult<> StreamsGroupsCommand::run() {
@@ -130,8 +133,12 @@ ToolResult<> StreamsGroupsCommand::list() {
 
 ToolResult<> StreamsGroupsCommand::describe(const Strings& groups) {
   for (const std::string& group : groups) {
-    const auto described = TRY(describe_streams_group(client_, group));
-    TRY(print_streams_group(client_, described, options_));
+    const auto described = TRY(describe_streams_group(client_, group, options_.has("topology")));
+    if (!options_.has("topology")) {
+      TRY(print_streams_group(client_, described, options_));
+    } else if (!print_streams_topology(described)) {
+      lacks_a_topology_ = true;
+    }
   }
   return {};
 }
@@ -302,10 +309,11 @@ int run_streams_groups(const Words& words) {
     return print_usage(parser, *complaint);
   }
   auto client = open_client(*options);
+  std::optional<StreamsGroupsCommand> command;
   const auto done =
-      client ? StreamsGroupsCommand(*client, *options).run() : std::unexpected(client.error());
+      client ? command.emplace(*client, *options).run() : std::unexpected(client.error());
   if (done) {
-    return 0;
+    return command->lacks_a_topology() ? 1 : 0;
   }
   if (done.error().exception == usage_complaint) {
     return print_usage(parser, done.error().message);

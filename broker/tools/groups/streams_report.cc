@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "broker/client/admin/ask_coordinator.h"
@@ -12,6 +14,7 @@
 #include "broker/tools/common/table.h"
 #include "broker/tools/groups/group_admin.h"
 #include "broker/tools/groups/group_commands.h"
+#include "broker/tools/groups/topology_text.h"
 
 namespace kafka {
 
@@ -81,20 +84,17 @@ void print_streams_members(const StreamsDescription& group, bool verbose) {
 ToolResult<> print_streams_state(AdminClient& client, const StreamsDescription& group,
                                  bool verbose) {
   const auto node = TRY(client.coordinator(group.group_id));
-  if (group.members.empty()) {
-    print_group_error(
-        fmt::format("Streams group '{}' {}.", group.group_id,
-                    group.group_state == "Dead" ? "does not exist" : "has no active members"));
-  }
   const std::vector<std::string> row = {
       group.group_id,
       fmt::format("{}:{} ({})", node.address.host, node.address.port, node.id),
+      group.assignor_name.value_or(""),
       group.group_state,
       std::to_string(group.group_epoch),
       std::to_string(group.assignment_epoch),
       std::to_string(group.members.size())};
   print_columns({{"GROUP"},
                  {"COORDINATOR (ID)", 25},
+                 {"ASSIGNOR"},
                  {"STATE", 25},
                  {"GROUP-EPOCH", 15, true},
                  {"TARGET-ASSIGNMENT-EPOCH", 25, true},
@@ -103,33 +103,44 @@ ToolResult<> print_streams_state(AdminClient& client, const StreamsDescription& 
   return {};
 }
 
-std::vector<TopicPartition> partitions_of_active_tasks(const StreamsDescription& group) {
-  std::map<std::string, std::vector<std::string>> inputs;
+// The partitions of the active tasks, and those of the topology's inputs that have a committed offset.
+std::vector<TopicPartition> input_partitions_of(const StreamsDescription& group,
+                                                const CommittedOffsets& committed) {
+  std::map<std::string, std::set<std::string>> inputs;
+  std::set<TopicPartition> partitions;
   for (const auto& part : *group.topology->subtopologies) {
-    inputs[part.subtopology_id] = part.source_topics;
+    std::set<std::string>& topics = inputs[part.subtopology_id];
+    topics.insert(part.source_topics.begin(), part.source_topics.end());
     for (const auto& topic : part.repartition_source_topics) {
-      inputs[part.subtopology_id].push_back(topic.name);
+      topics.insert(topic.name);
+    }
+    for (const auto& [partition, offset] : committed) {
+      if (topics.contains(partition.topic)) {
+        partitions.insert(partition);
+      }
     }
   }
-  std::vector<TopicPartition> partitions;
   for (const auto& member : group.members) {
     for (const auto& [subtopology, numbers] : member.assignment.active_tasks) {
       for (const std::string& topic : inputs[subtopology]) {
         for (const int32_t number : numbers) {
-          partitions.push_back({topic, number});
+          partitions.insert({topic, number});
         }
       }
     }
   }
-  return partitions;
+  return {partitions.begin(), partitions.end()};
 }
 
 // Without a committed offset, the lag is the whole partition.
 ToolResult<> print_streams_lag(AdminClient& client, const StreamsDescription& group, bool verbose) {
-  const std::vector<TopicPartition> partitions = partitions_of_active_tasks(group);
+  auto committed = TRY(committed_offsets(client, group.group_id));
+  const std::vector<TopicPartition> partitions = input_partitions_of(group, committed);
+  if (partitions.empty()) {
+    return {};  // Apache Kafka's tool prints no header either.
+  }
   auto starts = TRY(list_offsets(client, partitions, earliest_offset));
   const auto ends = TRY(list_offsets(client, partitions, latest_offset));
-  auto committed = TRY(committed_offsets(client, group.group_id));
   const auto cell = [](int64_t number) { return number < 0 ? "-" : std::to_string(number); };
   Rows rows;
   for (const auto& [partition, end] : ends) {
@@ -158,9 +169,9 @@ ToolResult<> print_streams_lag(AdminClient& client, const StreamsDescription& gr
 
 }  // namespace
 
-ToolResult<StreamsDescription> describe_streams_group(AdminClient& client,
-                                                      const std::string& group) {
-  const StreamsGroupDescribeRequest request{{group}, false};
+ToolResult<StreamsDescription> describe_streams_group(AdminClient& client, const std::string& group,
+                                                      bool with_description) {
+  const StreamsGroupDescribeRequest request{{group}, false, with_description};
   const auto error_of = [](const StreamsGroupDescribeResponse& answer) {
     return answer.groups.empty() ? static_cast<int16_t>(ErrorCode::GroupIdNotFound)
                                  : answer.groups.front().error_code;
@@ -178,20 +189,40 @@ ToolResult<StreamsDescription> describe_streams_group(AdminClient& client,
   return std::move(found);
 }
 
+bool print_streams_topology(const StreamsDescription& group) {
+  constexpr int8_t fetch_failed = 2;
+  if (group.topology_description) {
+    fmt::print("{}\n", topology_text(*group.topology_description));
+  } else if (group.topology_description_status == fetch_failed) {
+    print_group_error(
+        fmt::format("The broker failed to fetch the topology description for streams group '{}'. "
+                    "See the broker logs for details.",
+                    group.group_id));
+  } else {
+    print_group_error(
+        fmt::format("No topology description is stored for streams group '{}'.", group.group_id));
+  }
+  return group.topology_description.has_value();
+}
+
 ToolResult<> print_streams_group(AdminClient& client, const StreamsDescription& group,
                                  const Options& options) {
   const bool verbose = options.has("verbose");
+  if (group.group_state == "Dead") {
+    print_group_error(fmt::format("Streams group '{}' does not exist.", group.group_id));
+  } else if (group.members.empty()) {
+    fmt::print(stderr, "\nStreams group '{}' has no active members.\n", group.group_id);
+  }
   if (options.has("state")) {
     return print_streams_state(client, group, verbose);
   }
-  if (group.members.empty()) {
-    return {};  // Apache Kafka's tool prints nothing either
+  if (!options.has("members")) {
+    return print_streams_lag(client, group, verbose);
   }
-  if (options.has("members")) {
+  if (!group.members.empty()) {
     print_streams_members(group, verbose);
-    return {};
   }
-  return print_streams_lag(client, group, verbose);
+  return {};
 }
 
 }  // namespace kafka

@@ -12,7 +12,11 @@ namespace kafka {
 // Always with a topology and its list of subtopologies. GROUP_ID_NOT_FOUND: no such streams group.
 using StreamsDescription = StreamsGroupDescribeResponse::DescribedGroup;
 [[nodiscard]] ToolResult<StreamsDescription> describe_streams_group(AdminClient& client,
-                                                                    const std::string& group);
+                                                                    const std::string& group,
+                                                                    bool with_description = false);
+
+// Returns false if the broker has no description of the topology.
+[[nodiscard]] bool print_streams_topology(const StreamsDescription& group);
 
 // The table that --members, --state or --offsets asks for.
 [[nodiscard]] ToolResult<> print_streams_group(AdminClient& client, const StreamsDescription& group,
