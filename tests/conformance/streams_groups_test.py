@@ -187,7 +187,8 @@ WITH_MEMBERS = [
     *(f"--describe --group app {view} {more}" for view in ("", "--members", "--state") for more in ("", "--verbose")),
     RESET + "--all-input-topics --to-earliest --execute", "--delete-offsets --group app --input-topic two"]
 WITHOUT_MEMBERS = [
-    "--describe --group app --members", "--describe --group app --topology", "--describe --group app --topology --state",
+    "--describe --group app --members", "--describe --group app --topology",
+    "--describe --group app --topology --state",
     "--describe --group app", "--describe --group app --state", "--list --describe --all-groups",
     RESET + "--all-input-topics --to-latest", "--list --execute", "--delete --group app --input-topic two",
     RESET + "--all-input-topics --to-latest --dry-run", RESET + "--input-topic two:0 --shift-by 2 --execute",

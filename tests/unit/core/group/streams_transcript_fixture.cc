@@ -92,7 +92,8 @@ void GroupTranscript::describe_threads(const Command& /*command*/) {
   const auto group = coordinator_->describe_as<StreamsGroup>("g");
   for (const auto& member : group.members) {
     const auto& [active, standby, warmup] = member.assignment;
-    std::string line = member.member_id + " has " + task_names(to_task_set(active, standby, warmup));
+    std::string line =
+        member.member_id + " has " + task_names(to_task_set(active, standby, warmup));
     for (const auto& [subtopology, partition, offset] : member.task_offsets) {
       line += fmt::format(", {}_{} at {}", subtopology, partition, offset);
     }
