@@ -5,6 +5,7 @@
 
 #include "broker/base/text.h"
 #include "broker/config/config_def.h"
+#include "broker/core/controller/features.h"
 
 namespace kafka {
 
@@ -29,7 +30,7 @@ DeliverySettings DeliverySettings::of_group(const MetadataImage& image,
   settings.read_committed = is("share.isolation.level", "read_committed");
   settings.from_earliest = is("share.auto.offset.reset", "earliest");
   settings.from_age_ms = reset_duration_ms(text("share.auto.offset.reset"));
-  if (image.feature_level("share.version") >= 2) {
+  if (image.feature_level(share_feature) >= share_version_dead_letters) {
     settings.dead_letter_topic = text("errors.deadletterqueue.topic.name");
   }
   settings.copies_into_dead_letters = is("errors.deadletterqueue.copy.record.enable", "true");
