@@ -73,6 +73,17 @@ def test_a_group_with_a_member(queue, java_tools):
     assert member.returncode == 128 + signal.SIGTERM
 
 
+def test_an_exported_plan_restores_the_start_offsets(queue, tmp_path):
+    queue.write("a\nb\nc\n")
+    assert queue.admin(f"--reset-offsets --topic {queue.name} --to-offset 1 --execute")[0] == 0
+    plan = tmp_path / "plan.csv"
+    plan.write_text(queue.admin("--reset-offsets --all-topics --to-current --dry-run --export")[1])
+    assert plan.read_text().split() == [f"{queue.name},0,1"]
+    assert queue.admin("--reset-offsets --all-topics --to-latest --execute")[0] == 0
+    assert queue.admin(f"--reset-offsets --from-file {plan} --execute")[0] == 0
+    assert queue.take(2) == ["b", "c"]
+
+
 def test_parts_of_a_batch_and_transaction_markers(queue):
     producer = Producer({"bootstrap.servers": queue.bootstrap, "transactional.id": queue.name})
     producer.list_topics(queue.name, 30)

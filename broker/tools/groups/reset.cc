@@ -130,15 +130,11 @@ ToolResult<NewOffsets> shifted(AdminClient& client, const std::string& group,
 ToolResult<NewOffsets> current(AdminClient& client, const std::string& group,
                                const Partitions& partitions) {
   const auto committed = TRY(committed_offsets(client, group));
-  auto offsets = offsets_at(client, partitions, latest_offset);
-  if (offsets) {
-    for (auto& [partition, offset] : *offsets) {
-      if (const auto found = committed.find(partition); found != committed.end()) {
-        offset = found->second.offset;
-      }
-    }
+  NewOffsets known;
+  for (const auto& [partition, commit] : committed) {
+    known[partition] = commit.offset;
   }
-  return offsets;
+  return known_or_latest(client, partitions, known);
 }
 
 ToolResult<Partitions> partitions_to_reset(AdminClient& client, const std::string& group,
@@ -219,6 +215,17 @@ ToolResult<std::map<std::string, NewOffsets>> read_offsets_file(
     all[cells[0]][{cells[1], static_cast<int32_t>(*partition)}] = *offset;
   }
   return all;
+}
+
+ToolResult<NewOffsets> known_or_latest(AdminClient& client, const Partitions& partitions,
+                                       const NewOffsets& known) {
+  auto offsets = TRY(offsets_at(client, partitions, latest_offset));
+  for (auto& [partition, offset] : offsets) {
+    if (const auto found = known.find(partition); found != known.end()) {
+      offset = found->second;
+    }
+  }
+  return offsets;
 }
 
 ToolResult<NewOffsets> plan_reset(AdminClient& client, const std::string& group,

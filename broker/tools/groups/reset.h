@@ -22,6 +22,11 @@ inline constexpr std::string_view usage_complaint = "usage";
 [[nodiscard]] ToolResult<std::map<std::string, NewOffsets>> read_offsets_file(
     const std::string& path, const std::vector<std::string>& groups);
 
+// Returns each partition's offset in `known`, or else the end of its log: for --to-current.
+[[nodiscard]] ToolResult<NewOffsets> known_or_latest(AdminClient& client,
+                                                     const std::vector<TopicPartition>& partitions,
+                                                     const NewOffsets& known);
+
 // New offsets of one group, by the scenario in the options. Prints warnings where an offset had to
 // be brought into the log's range.
 [[nodiscard]] ToolResult<NewOffsets> plan_reset(AdminClient& client, const std::string& group,

@@ -1,6 +1,6 @@
 // kafka-share-groups.sh: list, describe, delete share groups; move or delete their start offsets.
 //
-// As in Apache Kafka 4.3: a failure of the command is a line "Error: ..." on stdout and exit code 0.
+// As in Apache Kafka 4.4: a failure of the command is a line "Error: ..." on stdout and exit code 0.
 // A wrong command line gives 1, and so does a reset of a group that has members. Where Apache Kafka
 // prints in the order of a hash map, the lines are sorted here.
 #include <fmt/format.h>
@@ -174,7 +174,8 @@ ToolResult<> delete_share_group(AdminClient& client, const std::string& name,
                                 const std::vector<GroupListing>& share_groups) {
   const auto listed = std::ranges::find(share_groups, name, &GroupListing::id);
   if (listed == share_groups.end()) {
-    return tool_failure(illegal_argument, fmt::format("Group '{}' is not a share group.", name));
+    return tool_failure(exception_of(ErrorCode::GroupIdNotFound),
+                        fmt::format("Group '{}' is not a share group.", name));
   }
   if (listed->state != "Empty") {
     return tool_failure(exception_of(ErrorCode::NonEmptyGroup),
@@ -245,6 +246,25 @@ ToolResult<std::vector<TopicPartition>> reset_scope(AdminClient& client, const s
   return partitions;
 }
 
+ToolResult<NewOffsets> plan_share_reset(AdminClient& client, const std::string& group,
+                                        const Options& options) {
+  if (options.has("from-file")) {
+    return plan_reset(client, group, options, wall_clock_ms());
+  }
+  const auto partitions = TRY(reset_scope(client, group, options));
+  if (!options.has("to-current")) {
+    return plan_reset_of(client, group, partitions, options, wall_clock_ms());
+  }
+  const auto starts = TRY(start_offsets(client, group));
+  NewOffsets known;
+  for (const auto& [partition, start] : starts) {
+    if (start.offset >= 0) {
+      known[partition] = start.offset;
+    }
+  }
+  return known_or_latest(client, partitions, known);
+}
+
 // The reset creates a group that does not exist yet.
 ToolResult<> reset_share_offsets(AdminClient& client, const Options& options) {
   const std::string group = TRY(only_group(options));
@@ -255,12 +275,12 @@ ToolResult<> reset_share_offsets(AdminClient& client, const Options& options) {
   if (described && !described->members.empty()) {
     return tool_failure(refused_reset, fmt::format("Share group '{}' is not empty.", group));
   }
-  const auto partitions = TRY(reset_scope(client, group, options));
-  const auto offsets = TRY(plan_reset_of(client, group, partitions, options, wall_clock_ms()));
+  const auto offsets = TRY(plan_share_reset(client, group, options));
   if (options.has("execute")) {
     TRY(alter_start_offsets(client, group, offsets));
   }
-  fmt::print("{}", reset_table({{group, offsets}}));
+  const std::map<std::string, NewOffsets> planned{{group, offsets}};
+  fmt::print("{}", options.has("export") ? reset_csv(planned, false) : reset_table(planned));
   return {};
 }
 

@@ -20,23 +20,28 @@ struct Demand {
 std::vector<Demand> demands_on(const Options& options) {
   const auto scopes = given(options, {"group", "all-groups"});
   const auto modes = given(options, {"execute", "dry-run"});
+  const auto partitions = given(options, {"topic", "all-topics", "from-file"});
+  const auto targets = given(
+      options, {"from-file", "to-current", "to-datetime", "to-earliest", "to-latest", "to-offset"});
   return {
       {"describe", scopes > 0, "takes one of these options: [all-groups], [group]"},
       {"describe", given(options, {"members", "offsets", "state"}) <= 1,
        "takes at most one of these options: [members], [offsets], [state]"},
       {"describe", !options.text("state"), "does not take a value for [state]"},
-      {"delete", scopes > 0, "takes the options [group] or [all-groups]"},
+      {"delete", scopes > 0, "takes the options [group] or [all-groups]."},
       {"delete", scopes < 2, "takes either [group] or [all-groups], not both."},
-      {"delete", !options.has("topic"), "does not take the option: [topic]"},
+      {"delete", given(options, {"topic", "all-topics"}) == 0,
+       "does not take the options [topic] or [all-topics]."},
       {"delete-offsets", given(options, {"group", "topic"}) == 2,
        "takes the following options: [group], [topic]"},
       {"reset-offsets", modes < 2, "only accepts one of [execute] and [dry-run]"},
       {"reset-offsets", modes > 0, "takes the option: [execute] or [dry-run]"},
       {"reset-offsets", options.has("group"), "takes the option: [group]"},
-      {"reset-offsets", given(options, {"topic", "all-topics"}) > 0,
-       "takes one of these options: [all-topics], [topic]"},
-      {"reset-offsets", given(options, {"to-datetime", "to-earliest", "to-latest"}) == 1,
-       "takes one of these options: [to-datetime], [to-earliest], [to-latest]"},
+      {"reset-offsets", partitions == 1,
+       "takes one of these options: [all-topics], [from-file], [topic]"},
+      {"reset-offsets", targets == 1,
+       "takes one of these options: [from-file], [to-current], [to-datetime], [to-earliest], "
+       "[to-latest], [to-offset]"},
   };
 }
 
@@ -52,7 +57,7 @@ OptionParser share_groups_parser() {
       .flag("delete", "Delete groups without members.")
       .flag("reset-offsets",
             "Choose new start offsets for a group without members: one of --to-earliest, "
-            "--to-latest, --to-datetime.")
+            "--to-latest, --to-datetime, --to-offset, --to-current, --from-file.")
       .flag("delete-offsets", "Delete the start offsets of topics, in a group without members.")
       .repeated("group", "id", "The group; may be repeated with --describe and --delete.")
       .flag("all-groups", "All share groups.")
@@ -66,6 +71,10 @@ OptionParser share_groups_parser() {
                       "these if any are given (Empty, Stable, Dead).")
       .flag("dry-run", "With --reset-offsets: only print the new offsets.")
       .flag("execute", "With --reset-offsets: set them.")
+      .flag("export", "With --reset-offsets: print comma separated values.")
+      .value("from-file", "file", "To the offsets in a file that --export wrote.")
+      .number("to-offset", "offset", "To this offset.", ValueType::Int64)
+      .flag("to-current", "To the stored start offset.")
       .flag("to-earliest", "To the oldest record.")
       .flag("to-latest", "To the end of the log.")
       .value("to-datetime", "time",
