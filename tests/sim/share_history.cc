@@ -72,6 +72,12 @@ void ShareHistory::confirmed(const Delivery& delivery, AcknowledgeType type) {
   story.finished_us = std::min(story.finished_us, world_.now_us());
 }
 
+bool ShareHistory::may_be_acquired(int32_t partition, int64_t offset) const {
+  const auto start = start_offsets_.find(partition);
+  return !is_replayed_ && start != start_offsets_.end() &&
+         offset < start->second + DeliverySettings().record_locks_max;
+}
+
 void ShareHistory::check_state(int32_t partition, const auto& state) {
   if (state.start_offset < 0 && !start_offsets_.contains(partition)) {
     return;

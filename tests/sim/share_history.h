@@ -45,6 +45,9 @@ class ShareHistory {
   void delivered(const Delivery& delivery);
   void acknowledging(const Delivery& delivery, AcknowledgeType type);
   void confirmed(const Delivery& delivery, AcknowledgeType type);
+  // Whether the limit of records in flight surely lets a fetch acquire this offset, and only the
+  // members' own requests acquire records.
+  bool may_be_acquired(int32_t partition, int64_t offset) const;
 
   void on_committed_state(const BatchView& batch);  // of __share_group_state
   // Whether the group has finished all records from where it began up to `end`.

@@ -7,6 +7,7 @@
 
 #include "broker/core/share/sessions.h"
 #include "protocol/api/10_find_coordinator.h"
+#include "protocol/api/79_share_acknowledge.h"
 #include "tests/sim/plan.h"
 
 namespace kafka::sim {
@@ -17,7 +18,8 @@ SimShareMember::SimShareMember(World& world, Wire& wire, Machine machine, int nu
     : SimClient(world, wire, machine, fmt::format("share member {}", number), brokers),
       topic_name_(std::move(topic)),
       checker_(checker),
-      history_(history) {
+      history_(history),
+      commits_(number % 2 == 1) {
   for (const int32_t broker : brokers) {
     sessions_.try_emplace(broker);
   }
@@ -89,6 +91,28 @@ int32_t SimShareMember::epoch_if_leader(int32_t broker, int32_t partition) const
   return checker_.last_leader_of(id) == broker ? checker_.last_epoch_of(id) : -1;
 }
 
+// The request only raises the session's epoch. The next fetch carries the acknowledgements.
+void SimShareMember::commit_and_fetch(int32_t broker) {
+  const Session& session = sessions_.at(broker);
+  if (!commits_ || session.epoch == opening_share_epoch) {
+    return fetch(broker);
+  }
+  const ShareAcknowledgeRequest request{
+      .group_id = share_group_id,
+      .member_id = fmt::format("{} session {}", name_, session.id),
+      .share_session_epoch = session.epoch};
+  ask<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(
+      broker, request,
+      [=, this](const Result<ShareAcknowledgeResponse>& answer) {
+        if (error_of(answer) != ErrorCode::None) {
+          return on_fetched(broker, fail(error_of(answer)));
+        }
+        sessions_.at(broker).epoch += 1;
+        fetch(broker);
+      },
+      "share");
+}
+
 void SimShareMember::fetch(int32_t broker) {
   Session& session = sessions_.at(broker);
   std::set<int32_t> wanted = assigned_;
@@ -101,6 +125,7 @@ void SimShareMember::fetch(int32_t broker) {
       return after(3 * retry_ms, [=, this] { fetch(broker); });
     }
     session.id = history_.new_session();
+    session.turns = {};
   } else if (wanted.empty()) {
     session.epoch = closing_share_epoch;
   } else if (restless_ && world_.one_in(30)) {
@@ -123,7 +148,7 @@ ShareFetchRequest SimShareMember::request_for(Session& session, std::set<int32_t
       .member_id = fmt::format("{} session {}", name_, session.id),
       .share_session_epoch = session.epoch,
       .max_wait_ms = 500,
-      .max_records = static_cast<int32_t>(restless_ ? world_.between(1, 80) : 2'000),
+      .max_records = static_cast<int32_t>(restless_ ? world_.between(1, commits_ ? 3 : 80) : 2'000),
       .batch_size = 20,
       .share_acquire_mode = world_.one_in(2)};
   std::map<int32_t, std::vector<Acknowledgement>> named;
@@ -143,6 +168,7 @@ ShareFetchRequest SimShareMember::request_for(Session& session, std::set<int32_t
     request.topics[0].partitions.push_back({index, 0, std::move(named[index])});
     if (!wanted.contains(index)) {
       request.forgotten_topics_data[0].partitions.push_back(index);
+      session.turns.forget(index);
     }
   }
   return request;
@@ -160,6 +186,12 @@ void SimShareMember::on_fetched(int32_t broker, const Result<ShareFetchResponse>
   }
   history_.session_lived(session.id, session.asked_us);
   const auto sent = std::exchange(session.held, {});
+  if (std::ranges::any_of(answer->responses, [](const auto& of_topic) {
+        return std::ranges::any_of(of_topic.partitions,
+                                   [](const auto& data) { return !data.acquired_records.empty(); });
+      })) {
+    session.turns.begin_delivery(session.partitions.size());
+  }
   for (const auto& of_topic : answer->responses) {
     for (const auto& data : of_topic.partitions) {
       for (const auto& [delivery, type] : sent) {
@@ -177,7 +209,7 @@ void SimShareMember::on_fetched(int32_t broker, const Result<ShareFetchResponse>
   const int64_t work_ms = !restless_          ? (is_behind ? 0 : 200)
                           : world_.one_in(20) ? share_lock_duration_ms + 500
                                               : world_.between(50, 900);
-  after(work_ms, [=, this] { fetch(broker); });
+  after(work_ms, [=, this] { commit_and_fetch(broker); });
 }
 
 void SimShareMember::take(int32_t broker, const ShareFetchResponse::PartitionData& data) {
@@ -204,9 +236,18 @@ void SimShareMember::take(int32_t broker, const ShareFetchResponse::PartitionDat
                                             epoch == session.leader_epochs[index] ? epoch : -1,
                                             session.asked_us};
       history_.delivered(delivery);
+      session.turns.delivered(delivery);
       if (session.partitions.contains(index)) {  // a replayed request may have added others
         session.held.emplace_back(delivery, verdict_on(offset));
       }
+    }
+  }
+  if (data.error_code != 0) {
+    session.turns.forget(index);
+  } else if (!data.acquired_records.empty()) {
+    const int64_t next = data.acquired_records.back().last_offset + 1;
+    if (received.contains(next) && history_.may_be_acquired(index, next)) {
+      session.turns.left_over(index, next, epoch == session.leader_epochs[index] ? epoch : -1);
     }
   }
 }

@@ -1,6 +1,7 @@
 // SimShareMember: a member of a share group (KIP-932), with one session at each broker that leads one of
 // its partitions. It accepts most records, rejects a few, releases some, and releases a few every time.
 // Sometimes it works longer than its locks last, or closes a session without acknowledging.
+// Every second member asks for few records, and sends ShareAcknowledge before each fetch.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +14,7 @@
 #include "tests/sim/checker.h"
 #include "tests/sim/client.h"
 #include "tests/sim/share_history.h"
+#include "tests/sim/share_turns.h"
 
 namespace kafka::sim {
 
@@ -34,10 +36,12 @@ class SimShareMember : public SimClient {
     std::vector<std::pair<ShareHistory::Delivery, AcknowledgeType>> held;
     int64_t asked_us = 0;
     std::map<int32_t, int32_t> leader_epochs;  // when it asked
+    ShareTurns turns;
   };
 
   void find_coordinator();
   void heartbeat(int32_t coordinator);
+  void commit_and_fetch(int32_t broker);
   void fetch(int32_t broker);
   ShareFetchRequest request_for(Session& session, std::set<int32_t> wanted);
   void on_fetched(int32_t broker, const Result<ShareFetchResponse>& answer);
@@ -48,6 +52,7 @@ class SimShareMember : public SimClient {
   std::string topic_name_;
   Checker& checker_;
   ShareHistory& history_;
+  bool commits_;
   int lives_ = 0;  // it has a new member id after each leave
   int32_t epoch_ = 0;
   std::set<int32_t> assigned_;
