@@ -1,7 +1,8 @@
 # kraftlab-sim: the simulation of whole clusters (README.md).
 set(simulation_tests simulation_test.cc)
 set(settings_tests extreme_settings_test.cc timed_settings_test.cc waiting_calls_test.cc
-    dynamic_settings_test.cc full_metadata_disk_test.cc failover_test.cc script_fixture.cc workload_fixture.cc)
+    dynamic_settings_test.cc full_metadata_disk_test.cc failover_test.cc dead_letters_test.cc
+    script_fixture.cc workload_fixture.cc)
 file(GLOB dynamic_settings CONFIGURE_DEPENDS dynamic_settings/*.cc)
 add_room(simulation EXCEPT quorum dynamic_settings sim_files.cc sim_faults.cc ${simulation_tests} ${settings_tests})
 target_link_libraries(simulation PUBLIC kafka_node simulated_files source_folder)

@@ -11,6 +11,7 @@
 #include "broker/core/replica/replica_table.h"
 #include "broker/core/share/state.h"
 #include "protocol/record_batch.h"
+#include "tests/sim/plan.h"
 
 namespace kafka::sim {
 
@@ -283,6 +284,9 @@ void Checker::commit(SimMachine& machine, Partition& partition, Truth& truth) {
       check_sequence(machine, partition, batch, truth);
       if (name.topic == share_state_topic) {
         on_share_state(batch);
+      }
+      if (name.topic == dead_letter_topic) {
+        on_dead_letters(batch);
       }
       if (may_be_compacted(partition)) {
         truth.keyed.add(batch);

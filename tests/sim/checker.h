@@ -65,6 +65,7 @@ class Checker {
   void after_event(SimMachine& machine);
 
   std::function<void(const BatchView&)> on_share_state;  // each committed batch of its topic
+  std::function<void(const BatchView&)> on_dead_letters;  // the same
 
   // A client was told so.
   void on_acknowledged(const PartitionId& partition, int64_t offset) const;

@@ -132,7 +132,7 @@ void Cluster::format(SimMachine& machine) {
       {std::string(metadata_version_feature), settings_.metadata_level},
       {std::string(elr_feature), settings_.metadata_level >= metadata_version::elr ? 1 : 0},
       {"group.version", 1},
-      {"share.version", 1},
+      {std::string(share_feature), share_version_dead_letters},
       {"transaction.version", 2}};
   if (settings_.dynamic_voters) {
     const bool is_first = initial_controllers_[0].starts_with(fmt::format("{}@", machine.id));

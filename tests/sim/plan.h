@@ -17,6 +17,7 @@ inline constexpr int32_t member_session_timeout_ms = 6'000;
 inline constexpr int32_t patient_rebalance_timeout_ms = 300'000;
 inline constexpr int64_t share_lock_duration_ms = 2'000;
 inline constexpr int16_t share_delivery_limit = 5;
+inline constexpr const char* dead_letter_topic = "dlq.workers";
 
 struct ClusterPlan {
   ClusterSettings settings;

@@ -10,15 +10,25 @@ SimShareGroup::SimShareGroup(const SimConsumerGroup::Place& place, const std::st
                              Checker& checker, Random& draw, bool is_replayed)
     : history_(place.world, is_replayed) {
   checker.on_share_state = [this](const BatchView& batch) { history_.on_committed_state(batch); };
+  checker.on_dead_letters = [this](const BatchView& batch) {
+    history_.on_committed_letters(batch);
+  };
   const int64_t count = draw.below(2) == 0 ? 0 : draw_between(draw, 2, 4);
   for (int i = 0; i < count; ++i) {
     members_.push_back(std::make_unique<SimShareMember>(
         place.world, place.wire, place.next_machine(), i, topic, place.brokers, checker, history_));
   }
+  if (count > 0 && draw.below(2) == 0) {
+    dead_letter_admin_ = std::make_unique<SimDeadLetterAdmin>(place.world, place.wire,
+                                                              place.next_machine(), place.brokers);
+  }
 }
 
 void SimShareGroup::start() {
   std::ranges::for_each(members_, &SimShareMember::start);
+  if (dead_letter_admin_) {
+    dead_letter_admin_->start();
+  }
 }
 
 void SimShareGroup::stay() {

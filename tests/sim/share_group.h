@@ -1,4 +1,5 @@
 // SimShareGroup: the members of a run's share group (KIP-932). Half of the runs have none.
+// Half of the groups have a dead-letter topic.
 #pragma once
 
 #include <memory>
@@ -6,6 +7,7 @@
 #include <vector>
 
 #include "tests/sim/consumer_group.h"
+#include "tests/sim/dead_letter_admin.h"
 #include "tests/sim/share_member.h"
 
 namespace kafka::sim {
@@ -23,6 +25,7 @@ class SimShareGroup {
  private:
   ShareHistory history_;
   std::vector<std::unique_ptr<SimShareMember>> members_;
+  std::unique_ptr<SimDeadLetterAdmin> dead_letter_admin_;  // Null without dead letters.
 };
 
 }  // namespace kafka::sim

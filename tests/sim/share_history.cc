@@ -67,7 +67,8 @@ void ShareHistory::confirmed(const Delivery& delivery, AcknowledgeType type) {
     story.released_count = delivery.count;
     return;
   }
-  demand(story.is_stored_as_finished, "confirmed means stored", delivery.partition, delivery.offset,
+  demand(story.is_stored_as_finished || story.archiving_since_us.has_value(),
+         "confirmed means stored", delivery.partition, delivery.offset,
          "is not finished in the coordinator's log");
   story.finished_us = std::min(story.finished_us, world_.now_us());
 }
@@ -91,6 +92,14 @@ void ShareHistory::check_state(int32_t partition, const auto& state) {
                  ? story.may_be_accepted
                  : story.may_be_rejected || range.delivery_count >= share_delivery_limit,
              "no record is skipped", partition, offset, "is finished, and nobody finished it");
+      if (said == DeliveryState::Archiving) {
+        story.archiving_since_us = story.archiving_since_us.value_or(world_.now_us());
+        continue;
+      }
+      constexpr int64_t attempts_us = 14'000'000;  // The pauses add up to 15 s, by a fast clock.
+      demand(!story.archiving_since_us || story.has_letter ||
+                 world_.now_us() > *story.archiving_since_us + attempts_us,
+             "dead letters survive", partition, offset, "is archived without its letter");
       story.is_stored_as_finished = true;
     }
   }
@@ -114,6 +123,24 @@ void ShareHistory::on_committed_state(const BatchView& batch) {
       }
     };
     std::visit(check, ShareStateShard::decode(record.key.value(), record.value).value().value());
+  });
+  if (!read) {
+    throw Violation("what is committed can be read", read.error().message);
+  }
+}
+
+void ShareHistory::on_committed_letters(const BatchView& batch) {
+  const Result<> read = for_each_record(batch.bytes(), [&](const RecordView& record) {
+    std::map<std::string_view, std::string> headers;
+    for (const RecordHeader& header : record.headers.to_vector()) {
+      headers[header.key] = kafka::text_of(header.value.value_or(BytesView()));
+    }
+    const int32_t partition = std::stoi(headers.at("__dlq.errors.partition"));
+    const int64_t offset = std::stoll(headers.at("__dlq.errors.offset"));
+    Story& story = story_of(partition, offset);
+    demand(story.archiving_since_us.has_value(), "dead letters survive", partition, offset,
+           "has a letter, and is not stored as Archiving");
+    story.has_letter = true;
   });
   if (!read) {
     throw Violation("what is committed can be read", read.error().message);

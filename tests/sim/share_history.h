@@ -7,6 +7,8 @@
 //   confirmed means stored         a confirmed accept or reject is in the committed log of the coordinator
 //   no record is skipped           a record is finished only by a member or by its last delivery, and the
 //                                  start offset passes only finished records
+//   dead letters survive           a record goes from Archiving to Archived only after its letter is
+//                                  committed, or after all attempts; and no other record has a letter
 //   share state stays              the coordinator writes no tombstone for the group
 //
 // A leader that was replaced and has not heard of it may deliver anything, as in Apache Kafka. So a
@@ -15,6 +17,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "broker/core/share/share_partition.h"
@@ -50,6 +53,7 @@ class ShareHistory {
   bool may_be_acquired(int32_t partition, int64_t offset) const;
 
   void on_committed_state(const BatchView& batch);  // of __share_group_state
+  void on_committed_letters(const BatchView& batch);  // of the dead-letter topic
   // Whether the group has finished all records from where it began up to `end`.
   bool has_finished(int32_t partition, int64_t end, std::string& why);
 
@@ -63,6 +67,8 @@ class ShareHistory {
     bool may_be_accepted = false;
     bool may_be_rejected = false;
     bool is_stored_as_finished = false;
+    std::optional<int64_t> archiving_since_us = {};
+    bool has_letter = false;
   };
 
   Story& story_of(int32_t partition, int64_t offset) { return stories_[{partition, offset}]; }

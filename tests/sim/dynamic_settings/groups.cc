@@ -1,6 +1,7 @@
 // Rows for consumer groups, share groups and streams groups, each with members.
 #include <type_traits>
 
+#include "broker/core/replica/replica_table.h"
 #include "broker/core/share/share_partition.h"
 #include "protocol/api/68_consumer_group_heartbeat.h"
 #include "protocol/api/76_share_group_heartbeat.h"
@@ -276,6 +277,59 @@ bool refuses_to_renew_a_lock(Trial& trial) {
   return consumer.receive().acknowledge_error_code != 0;
 }
 
+// Rejects a record after the change. Returns the batches in the dead-letter topic.
+Bytes dead_letters_after_change(Trial& trial, const std::string& topic,
+                                const ConfigMap& group = {}, bool creates_topic = true) {
+  ShareConsumer consumer(trial);
+  require(!creates_topic ||
+              trial.script().create_topic(topic, {{"errors.deadletterqueue.group.enable", "true"}}),
+          "the dead-letter topic exists");
+  require(
+      group.empty() || trial.script().alter_configs(ConfigResourceType::Group, group_name, group),
+      "the group has its other settings");
+  acquire_first_batch(trial, consumer);
+  const int64_t end = trial.log().log_end_offset();
+  trial.change();
+  consumer.fetch(AcknowledgeType::Reject);
+  trial.run_for(2'000);  // The attempt after the topic's creation follows a pause.
+  Partition* letters = trial.node().replicas().find(topic, 0);
+  const int64_t first = topic == topic_name ? end : 0;
+  return letters == nullptr || letters->high_watermark() == first
+             ? Bytes()
+             : letters->log().read_bytes(first, 1 << 20, letters->high_watermark()).value();
+}
+
+constexpr const char* dead_letter_setting = "errors.deadletterqueue.topic.name";
+
+bool writes_a_dead_letter(Trial& trial) {
+  return !dead_letters_after_change(trial, "dlq.t").empty();
+}
+
+bool copies_the_record(Trial& trial) {
+  const Bytes letters = dead_letters_after_change(trial, "dlq.t", {{dead_letter_setting, "dlq.t"}});
+  bool has_value = false;
+  require(!letters.empty(), "there is a dead letter");
+  for_each_record(letters, [&](const RecordView& record) {
+    has_value = record.value.has_value();
+  }).value();
+  return has_value;
+}
+
+bool accepts_another_prefix(Trial& trial) {
+  return !dead_letters_after_change(trial, "bad.t", {{dead_letter_setting, "bad.t"}}).empty();
+}
+
+bool creates_the_dead_letter_topic(Trial& trial) {
+  const ConfigMap group{{dead_letter_setting, "dlq.t"}};
+  return !dead_letters_after_change(trial, "dlq.t", group, false).empty();
+}
+
+// The row's topic is its own dead-letter topic.
+bool opens_the_topic_to_dead_letters(Trial& trial) {
+  const ConfigMap group{{dead_letter_setting, topic_name}};
+  return !dead_letters_after_change(trial, topic_name, group, false).empty();
+}
+
 template <class Kind>
 void add_member_rows(const std::string& family, std::vector<Row>& rows) {
   using enum Level;
@@ -310,6 +364,19 @@ std::vector<Row> rows_of_groups() {
       {Group, "share.record.lock.duration.ms", "30000", "1000", ends_the_next_lock_sooner},
       {Group, "share.record.lock.duration.ms", "30000", "1000", ends_a_renewed_lock_sooner},
       {Group, "share.renew.acknowledge.enable", "true", "false", refuses_to_renew_a_lock},
+
+      {Group, dead_letter_setting, "", "dlq.t", writes_a_dead_letter},
+      {Group, "errors.deadletterqueue.copy.record.enable", "false", "true", copies_the_record},
+      {Broker, "errors.deadletterqueue.topic.name.prefix", "dlq.", "bad.", accepts_another_prefix},
+      {Broker, "errors.deadletterqueue.auto.create.topics.enable", "false", "true",
+       creates_the_dead_letter_topic},
+      {Topic,
+       "errors.deadletterqueue.group.enable",
+       "false",
+       "true",
+       opens_the_topic_to_dead_letters,
+       {},
+       {{"errors.deadletterqueue.topic.name.prefix", topic_name}}},
   };
   add_member_rows<ConsumerMember>("consumer", rows);
   add_member_rows<ShareMember>("share", rows);
