@@ -26,8 +26,9 @@ QUICK = {"group.share.min.record.lock.duration.ms": "1000", "group.share.assignm
 
 
 def configure_group(bootstrap, group, **configs):
-    """auto_offset_reset="earliest" sets share.auto.offset.reset."""
-    settings = [f"share.{name.replace('_', '.')}={value}" for name, value in configs.items()]
+    """auto_offset_reset="earliest" sets share.auto.offset.reset. The names errors_* get no prefix."""
+    settings = [f"{'' if name.startswith('errors_') else 'share.'}{name.replace('_', '.')}={value}"
+                for name, value in configs.items()]
     command = ("kafka-configs.sh", "--bootstrap-server", bootstrap, "--entity-type", "groups", "--entity-name", group)
     nodes.tool(*command, "--alter", "--add-config", ",".join(settings), check=True)
     wait_until(lambda: settings[-1] in nodes.tool(*command, "--describe").stdout, "the broker has the configuration")
