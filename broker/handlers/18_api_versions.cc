@@ -8,6 +8,8 @@
 //   v3  the client says its name and version; a malformed one is INVALID_REQUEST. Features in tags
 //       (KIP-584); those whose lowest level is 0 are left out, older clients cannot read them
 //   v4  features with lowest level 0 too (KIP-1022)
+//   v5  the client names the cluster and the node that it expects. Another broker answers
+//       REBOOTSTRAP_REQUIRED; a controller does not compare them (KIP-1242)
 #include "protocol/api/18_api_versions.h"
 
 #include <algorithm>
@@ -32,6 +34,19 @@ bool is_software_name(std::string_view text) {
          std::ranges::all_of(text, [](char c) { return is_word(c) || c == '-' || c == '.'; });
 }
 
+ErrorCode check_versions_request(const ApiVersionsRequest& message, const Node& node,
+                                 bool on_controller) {
+  if (!is_software_name(message.client_software_name) ||
+      !is_software_name(message.client_software_version) ||
+      message.cluster_id.has_value() != (message.node_id != -1)) {
+    return ErrorCode::InvalidRequest;
+  }
+  const bool expects_another = message.cluster_id && !on_controller &&
+                               (*message.cluster_id != node.image().cluster_id() ||
+                                message.node_id != node.config().node_id);
+  return expects_another ? ErrorCode::RebootstrapRequired : ErrorCode::None;
+}
+
 ApiVersionsResponse::ApiVersion offered(const ApiInfo& api, bool on_controller, bool unstable) {
   const VersionRange range = offered_versions(api, on_controller, unstable);
   return {static_cast<int16_t>(api.key), range.min, range.max};
@@ -43,6 +58,9 @@ void add_features(const MetadataImage& image, int16_t version, ApiVersionsRespon
       response.supported_features.push_back(
           {std::string(feature.name), feature.min_level, feature.max_level});
     }
+  }
+  if (image.metadata_version() == 0) {
+    return;  // The node does not know the cluster's levels yet.
   }
   for (const auto& [name, level] : image.features()) {
     if (level > 0) {
@@ -76,9 +94,9 @@ void handle_api_versions(Node& node, Request& request) {
     return;
   }
   if (request.version() >= 3) {
-    if (!is_software_name(message->client_software_name) ||
-        !is_software_name(message->client_software_version)) {
-      response.error_code = static_cast<int16_t>(ErrorCode::InvalidRequest);
+    if (const ErrorCode error = check_versions_request(*message, node, on_controller);
+        error != ErrorCode::None) {
+      response.error_code = static_cast<int16_t>(error);
       node.reply(request.reply_to, response);
       return;
     }
