@@ -15,11 +15,7 @@ void read_commit(Model& model, const Exchange& exchange) {
     return;
   }
   const auto name_of = [&](const auto& topic) {
-    if constexpr (requires { topic.topic_id; }) {
-      return model.topic_named(topic.name, topic.topic_id);
-    } else {
-      return topic.name;
-    }
+    return model.topic_named(topic.name, topic.topic_id);
   };
   const Response response = response_in<Response>(exchange).value_or(Response{});
   for (const auto& topic : request->topics) {
