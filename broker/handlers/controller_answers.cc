@@ -22,6 +22,7 @@
 #include "protocol/api/64_unregister_broker.h"
 #include "protocol/api/80_add_raft_voter.h"
 #include "protocol/api/81_remove_raft_voter.h"
+#include "protocol/api/94_unregister_controller.h"
 #include "protocol/errors_in.h"
 
 namespace kafka {
@@ -60,7 +61,8 @@ using ControllerAnswers =
             IncrementalAlterConfigsResponse, AlterPartitionReassignmentsResponse,
             ListPartitionReassignmentsResponse, AlterClientQuotasResponse,
             AlterUserScramCredentialsResponse, DescribeQuorumResponse, UpdateFeaturesResponse,
-            UnregisterBrokerResponse, AddRaftVoterResponse, RemoveRaftVoterResponse>;
+            UnregisterBrokerResponse, AddRaftVoterResponse, RemoveRaftVoterResponse,
+            UnregisterControllerResponse>;
 
 }  // namespace
 

@@ -126,6 +126,7 @@ constexpr std::array refusable_apis{
     refusable<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>,
     refusable<StreamsGroupTopologyDescriptionUpdateRequest,
               StreamsGroupTopologyDescriptionUpdateResponse>,
+    refusable<UnregisterControllerRequest, UnregisterControllerResponse>,
     // Only a planned fault refuses the following APIs as a whole.
     refusable_by_fault<ListOffsetsRequest, ListOffsetsResponse>,
     refusable_by_fault<MetadataRequest, MetadataResponse>,

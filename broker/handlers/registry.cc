@@ -95,6 +95,8 @@ void handle_streams_group_topology_description_update(Node& node, Request& reque
 void handle_describe_share_group_offsets(Node& node, Request& request);
 void handle_alter_share_group_offsets(Node& node, Request& request);
 void handle_delete_share_group_offsets(Node& node, Request& request);
+void handle_streams_group_topology_description_update(Node& node, Request& request);
+void handle_unregister_controller(Node& node, Request& request);
 
 namespace {
 
@@ -204,6 +206,7 @@ constexpr std::array rows{
     RegistryRow{ApiKey::DeleteShareGroupOffsets, handle_delete_share_group_offsets, broker},
     RegistryRow{ApiKey::StreamsGroupTopologyDescriptionUpdate,
                 handle_streams_group_topology_description_update, broker},
+    RegistryRow{ApiKey::UnregisterController, handle_unregister_controller, both, by_controller},
 };
 
 constexpr bool by_key(const RegistryRow& a, const RegistryRow& b) {

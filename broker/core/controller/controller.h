@@ -174,6 +174,7 @@ class Controller {
   // --- controllers (controllers.cc)
   Decision<ControllerRegistrationResponse> decide_register_controller(
       const ControllerRegistrationRequest& request) const;
+  Result<RecordBatches> decide_unregister_controller(int32_t controller_id) const;
 
   // --- partitions. The leader of a partition changes its ISR (alter_partition.cc):
   BatchedDecision<AlterPartitionResponse> decide_alter_partition(

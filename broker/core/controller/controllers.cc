@@ -1,4 +1,6 @@
 // Controllers register, too: where they listen and which features they support (KIP-919).
+#include <fmt/format.h>
+
 #include "broker/core/controller/controller.h"
 #include "broker/core/controller/features.h"
 
@@ -33,6 +35,24 @@ Decision<ControllerRegistrationResponse> Controller::decide_register_controller(
   }
   decision.records.emplace_back(std::move(record));
   return decision;
+}
+
+Result<RecordBatches> Controller::decide_unregister_controller(int32_t controller_id) const {
+  if (controller_id == config_.node_id) {
+    return fail(ErrorCode::InvalidRequest,
+                "Controller cannot unregister itself while it is active.");
+  }
+  if (state_.metadata_version() < metadata_version::unregister_controller) {
+    return fail(ErrorCode::UnsupportedVersion,
+                "The current MetadataVersion is too old to support controller unregistration.");
+  }
+  if (state_.controller(controller_id) == nullptr) {
+    return fail(ErrorCode::ControllerIdNotRegistered,
+                fmt::format("Controller ID {} is not currently registered.", controller_id));
+  }
+  RecordBatches batches;
+  add_record(batches, UnregisterControllerRecord{.controller_id = controller_id});
+  return batches;
 }
 
 }  // namespace kafka

@@ -50,7 +50,7 @@ std::optional<std::string> reason_against(std::string_view who, const std::strin
 // metadata.version levels from which on records or their versions changed: crossing one of them
 // downwards could lose what only the higher level can say.
 bool metadata_changed_between(int16_t lower, int16_t higher) {
-  constexpr int16_t changes[] = {8, 11, 13, 14, 15, 17, 23, 30};
+  constexpr int16_t changes[] = {8, 11, 13, 14, 15, 17, 23, 30, 32, 33};
   return std::ranges::any_of(changes,
                              [&](int16_t level) { return level > lower && level <= higher; });
 }

@@ -150,6 +150,7 @@ constexpr auto rights_by_key = [] {
       {.key = ApiKey::AlterShareGroupOffsets, .group = Read, .topic = Read},
       {.key = ApiKey::DeleteShareGroupOffsets, .group = Delete, .topic = Read},
       {.key = ApiKey::StreamsGroupTopologyDescriptionUpdate, .group = Read},
+      {.key = ApiKey::UnregisterController, .cluster = Alter},
   });
 }();
 static_assert(std::ranges::is_sorted(rights_by_key, {}, &ApiRights::key));

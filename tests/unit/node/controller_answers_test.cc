@@ -79,8 +79,8 @@ TEST(ControllerAnswers, NotControllerIsSeenInEveryAnswerThatIsPassedOn) {
                 RenewDelegationTokenResponse, ExpireDelegationTokenResponse, ElectLeadersResponse,
                 IncrementalAlterConfigsResponse, AlterPartitionReassignmentsResponse,
                 ListPartitionReassignmentsResponse, AlterClientQuotasResponse,
-                AlterUserScramCredentialsResponse, UpdateFeaturesResponse,
-                UnregisterBrokerResponse>();
+                AlterUserScramCredentialsResponse, UpdateFeaturesResponse, UnregisterBrokerResponse,
+                UnregisterControllerResponse>();
   // Raft's answers have its own word for it.
   check<DescribeQuorumResponse>(ErrorCode::NotLeaderOrFollower);
   check<AddRaftVoterResponse>(ErrorCode::NotLeaderOrFollower);

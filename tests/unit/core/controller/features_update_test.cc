@@ -108,5 +108,25 @@ TEST_F(FeatureUpdates, ValidationWritesNothing) {
   EXPECT_TRUE(decision.records.empty());
 }
 
+TEST_F(FeatureUpdates, AnUnregisteredControllerBlocksNoUpgrade) {
+  RegisterControllerRecord gone;
+  gone.controller_id = 2;
+  apply({gone});
+  EXPECT_EQ(error_of(update("share.version", 2)), ErrorCode::InvalidUpdateVersion);
+  apply(must(controller_.decide_unregister_controller(2)));
+  EXPECT_EQ(error_of(update("share.version", 2)), ErrorCode::None);
+}
+
+TEST_F(FeatureUpdates, OnlyAnotherRegisteredControllerIsUnregistered) {
+  const auto refusal = [&](int32_t id) {
+    const auto decision = controller_.decide_unregister_controller(id);
+    return decision ? ErrorCode::None : decision.error().code;
+  };
+  EXPECT_EQ(refusal(1), ErrorCode::InvalidRequest);
+  EXPECT_EQ(refusal(2), ErrorCode::ControllerIdNotRegistered);
+  set_feature(metadata_version_feature, metadata_version::cidr_acls);
+  EXPECT_EQ(refusal(2), ErrorCode::UnsupportedVersion);
+}
+
 }  // namespace
 }  // namespace kafka
