@@ -16,6 +16,7 @@ void Controller::reset(const MetadataImage& committed) {
   sessions_.reset(state_);
   next_balance_ms_ = not_started;
   next_recovery_ms_ = not_started;
+  must_restate_epochs_ = false;
 }
 
 void Controller::apply(const std::vector<MetadataRecord>& records, int64_t last_offset) {
@@ -44,6 +45,8 @@ void Controller::note(const MetadataRecord& record, int64_t offset) {
     if (config->name == "unclean.leader.election.enable") {
       next_recovery_ms_ = recovery_is_due;
     }
+  } else if (std::holds_alternative<ClearElrRecord>(record) && epochs_may_differ()) {
+    must_restate_epochs_ = true;
   }
 }
 

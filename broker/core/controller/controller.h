@@ -179,6 +179,8 @@ class Controller {
   // --- partitions. The leader of a partition changes its ISR (alter_partition.cc):
   BatchedDecision<AlterPartitionResponse> decide_alter_partition(
       const AlterPartitionRequest& request, int16_t version) const;
+  // Records that end a disagreement on partition epochs after an upgrade (partition_epochs.cc).
+  RecordBatches decide_restate_epochs() const;
   // elect_leaders.cc, reassign_partitions.cc, replica_directories.cc
   Decision<ElectLeadersResponse> decide_elect_leaders(const ElectLeadersRequest& request) const;
   Decision<AlterPartitionReassignmentsResponse> decide_reassign_partitions(
@@ -208,6 +210,7 @@ class Controller {
 
   void note(const MetadataRecord& record, int64_t offset);
   bool is_usable(int32_t broker_id) const;
+  bool epochs_may_differ() const;
   // The election rules for a topic's partitions, as the topic and the cluster are configured.
   PartitionRules partition_rules(const TopicImage& topic, const BrokerChange& change) const;
   std::optional<std::string> topic_config(const TopicImage& topic, std::string_view name) const;
@@ -269,6 +272,7 @@ class Controller {
   int64_t next_balance_ms_ = not_started;
   int64_t next_recovery_ms_ = not_started;
   int64_t next_sweep_ms_ = 0;
+  bool must_restate_epochs_ = false;
 };
 
 // Appends to the last batch; starts a new one if that is full.

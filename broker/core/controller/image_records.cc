@@ -78,25 +78,6 @@ void add_nodes(const MetadataImage& image, MetadataRecords& records) {
   }
 }
 
-void add_partition(const Uuid& topic_id, int32_t index, const PartitionImage& partition,
-                   MetadataRecords& records) {
-  PartitionRecord record;
-  record.partition_id = index;
-  record.topic_id = topic_id;
-  record.replicas = partition.replicas;
-  record.isr = partition.isr;
-  record.removing_replicas = partition.removing_replicas;
-  record.adding_replicas = partition.adding_replicas;
-  record.leader = partition.leader;
-  record.leader_recovery_state = partition.leader_recovery_state;
-  record.leader_epoch = partition.leader_epoch;
-  record.partition_epoch = partition.partition_epoch;
-  record.directories = partition.directories;
-  record.eligible_leader_replicas = unless_empty(partition.eligible_leader_replicas);
-  record.last_known_elr = unless_empty(partition.last_known_elr);
-  records.emplace_back(std::move(record));
-}
-
 void add_topics(const MetadataImage& image, MetadataRecords& records) {
   for (const auto& [name, topic] : image.topics()) {
     TopicRecord record;
@@ -105,7 +86,8 @@ void add_topics(const MetadataImage& image, MetadataRecords& records) {
     records.emplace_back(std::move(record));
     for (size_t i = 0; i < topic.partitions.size(); ++i) {
       if (topic.partitions[i].exists()) {
-        add_partition(topic.id, static_cast<int32_t>(i), topic.partitions[i], records);
+        records.emplace_back(
+            record_of_partition(topic.id, static_cast<int32_t>(i), topic.partitions[i]));
       }
     }
   }
@@ -141,6 +123,25 @@ void add_quotas(const MetadataImage& image, MetadataRecords& records) {
 }
 
 }  // namespace
+
+PartitionRecord record_of_partition(const Uuid& topic_id, int32_t index,
+                                    const PartitionImage& partition) {
+  PartitionRecord record;
+  record.partition_id = index;
+  record.topic_id = topic_id;
+  record.replicas = partition.replicas;
+  record.isr = partition.isr;
+  record.removing_replicas = partition.removing_replicas;
+  record.adding_replicas = partition.adding_replicas;
+  record.leader = partition.leader;
+  record.leader_recovery_state = partition.leader_recovery_state;
+  record.leader_epoch = partition.leader_epoch;
+  record.partition_epoch = partition.partition_epoch;
+  record.directories = partition.directories;
+  record.eligible_leader_replicas = unless_empty(partition.eligible_leader_replicas);
+  record.last_known_elr = unless_empty(partition.last_known_elr);
+  return record;
+}
 
 std::vector<MetadataRecord> image_records(const MetadataImage& image) {
   MetadataRecords records;

@@ -14,4 +14,8 @@ namespace kafka {
 
 std::vector<MetadataRecord> image_records(const MetadataImage& image);
 
+// The whole state of one partition, its epochs included.
+PartitionRecord record_of_partition(const Uuid& topic_id, int32_t index,
+                                    const PartitionImage& partition);
+
 }  // namespace kafka

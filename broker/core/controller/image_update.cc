@@ -255,13 +255,15 @@ struct ImageUpdate {
   }
 
   // The eligible leader replicas were chosen under the old min.insync.replicas. After it changes,
-  // they may no longer be safe, so the lists are cleared. The partition epoch does not change.
+  // they may no longer be safe, so the lists are cleared. That is a change of the partition, and raises
+  // its epoch.
   void clear_elr(TopicImage& topic_image) {
     for (size_t i = 0; i < topic_image.partitions.size(); ++i) {
       PartitionImage& partition = topic_image.partitions[i];
       if (!partition.eligible_leader_replicas.empty() || !partition.last_known_elr.empty()) {
         partition.eligible_leader_replicas.clear();
         partition.last_known_elr.clear();
+        ++partition.partition_epoch;
         delta.changed_partitions[topic_image.id].insert(static_cast<int32_t>(i));
       }
     }

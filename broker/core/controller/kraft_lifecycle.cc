@@ -43,6 +43,8 @@ Result<> Kraft::activate(TimeMs now_ms) {
   if (image_.metadata_version() == 0 || log_lacks_bootstrap_) {
     TRY(bootstrap(now_ms));
   }
+  // This node's new registration may replace the last one of an earlier release.
+  TRY(commit_all(controller_.decide_restate_epochs(), now_ms));
   return register_controller(now_ms);
 }
 

@@ -1,5 +1,6 @@
 // Upkeep: what the active controller does without being asked.
 #include <algorithm>
+#include <utility>
 
 #include "broker/config/config_def.h"
 #include "broker/core/controller/controller.h"
@@ -12,6 +13,9 @@ namespace kafka {
 RecordBatches Controller::run_upkeep(TimeMs now_ms) {
   RecordBatches batches;
   sessions_.start_clocks(now_ms);
+  if (std::exchange(must_restate_epochs_, false)) {
+    return decide_restate_epochs();
+  }
   // One broker at a time: the partitions of the next one are judged after this one's records.
   if (const auto silent = sessions_.expired(state_, now_ms); !silent.empty()) {
     add_fencing(*state_.broker(silent.front()), batches);
@@ -55,8 +59,8 @@ int64_t Controller::sweep_tokens(TimeMs now_ms, RecordBatches& batches) const {
 }
 
 int64_t Controller::next_upkeep_ms() const {
-  if (next_recovery_ms_ == not_started) {
-    return 0;  // it has not run yet
+  if (next_recovery_ms_ == not_started || must_restate_epochs_) {
+    return 0;
   }
   int64_t next = std::min({next_recovery_ms_, next_sweep_ms_, sessions_.next_expiry_ms(state_)});
   if (config_.auto_leader_rebalance_enable && next_balance_ms_ != not_started) {

@@ -143,8 +143,10 @@ TEST_F(Image, ClearElrForgetsOneTopicOrAll) {
   put(ClearElrRecord{});
   EXPECT_TRUE(p(0).eligible_leader_replicas.empty());
   EXPECT_TRUE(p(0).last_known_elr.empty());
-  EXPECT_EQ(p(0).partition_epoch, 1);
+  EXPECT_EQ(p(0).partition_epoch, 2);
   EXPECT_EQ(delta_.changed_partitions.size(), 1u);
+  put(ClearElrRecord{});
+  EXPECT_EQ(p(0).partition_epoch, 2);  // Empty lists do not change.
 }
 
 TEST_F(Image, BrokersAreFencedAndUnfencedByEpoch) {
