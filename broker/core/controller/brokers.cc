@@ -165,10 +165,8 @@ PartitionRules Controller::partition_rules(const TopicImage& topic,
   };
   rules.elr_enabled = state_.feature_level(elr_feature) > 0;
   rules.metadata_version = state_.metadata_version();
-  const PartitionImage* first = topic.partition(0);
-  const int64_t configured = to_int(topic_config(topic, "min.insync.replicas").value_or("1"));
-  const int64_t replicas = first == nullptr ? 1 : static_cast<int64_t>(first->replicas.size());
-  rules.min_insync_replicas = static_cast<int32_t>(std::min(configured, replicas));
+  rules.min_insync_replicas =
+      static_cast<int32_t>(to_int(topic_config(topic, "min.insync.replicas").value_or("1")));
   return rules;
 }
 

@@ -70,7 +70,8 @@ class Change {
     if (!rules_.elr_enabled) {
       return;
     }
-    if (isr_.size() >= static_cast<size_t>(std::max(rules_.min_insync_replicas, 0))) {
+    const auto configured = static_cast<size_t>(std::max(rules_.min_insync_replicas, 0));
+    if (isr_.size() >= std::min(configured, replicas_.size())) {
       elr_.clear();
       return;
     }

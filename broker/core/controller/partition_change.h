@@ -69,7 +69,7 @@ struct PartitionRules {
   std::function<bool(int32_t broker_id, const Uuid& directory)> can_lead;
   std::function<Uuid(int32_t broker_id)> directory_of_new_replica;  // only for a reassignment
   bool elr_enabled = true;
-  int32_t min_insync_replicas = 1;  // never more than there are replicas
+  int32_t min_insync_replicas = 1;  // as configured, whatever the number of replicas
   int16_t metadata_version = 0;
 };
 

@@ -213,5 +213,21 @@ TEST_F(Elections, ALogDirectoryBelongsToOneBroker) {
             ErrorCode::InvalidRegistration);
 }
 
+using EffectiveMinIsr = ControllerTest;
+
+TEST_F(EffectiveMinIsr, DependsOnThePartitionsOwnReplicas) {
+  add_broker(1);
+  add_broker(2);
+  const Uuid id = create_topic("t", {{1, 2}, {1, 2}}, {{"min.insync.replicas", "2"}});
+  PartitionChangeRecord smaller;
+  smaller.topic_id = id;
+  smaller.partition_id = 0;
+  smaller.replicas = std::vector{1};
+  smaller.isr = std::vector{1};
+  apply({smaller});
+  fence(2);
+  EXPECT_EQ(state().topic("t")->partitions.at(1).eligible_leader_replicas, std::vector{2});
+}
+
 }  // namespace
 }  // namespace kafka
