@@ -8,6 +8,13 @@
 namespace kafka {
 namespace {
 
+// Each election adds one to the epoch, so a node must never adopt one near the end of its range.
+// Anybody can send a request: it may name an epoch in the lower half, or one just above the node's.
+// A response comes from a node that was asked, so a node can catch up with a quorum beyond that half.
+constexpr int32_t epoch_of_response_max = INT32_MAX - (1 << 20);
+constexpr int32_t epoch_of_request_max = INT32_MAX / 2;
+constexpr int32_t epoch_step_max = 1000;
+
 std::string ids_of(const VoterSet& voters) {
   std::string ids;
   for (const auto& [id, voter] : voters) {
@@ -60,6 +67,12 @@ Result<Raft> Raft::create(const Config& config, Random& random,
   Raft raft(config, random, std::move(log));
   // The file may be older than the log when it was restored or lost: the later epoch counts.
   raft.epoch_ = std::max(saved ? saved->leader_epoch : 0, raft.log_.last_epoch());
+  if (raft.epoch_ == INT32_MAX) {
+    return fail(
+        ErrorCode::InvalidConfig,
+        "the metadata quorum has used its last epoch, 2147483647, so it cannot elect a leader "
+        "again: restore the metadata directory from a backup, or format a new cluster");
+  }
   raft.saved_ = saved;
   if (saved && saved->leader_epoch == raft.epoch_) {
     raft.voted_ = raft.vote_in(*saved);
@@ -159,6 +172,11 @@ std::vector<RaftAddress> Raft::controllers() const {
     }
   }
   return addresses;
+}
+
+bool Raft::may_be_asked_in(int32_t epoch) const {
+  return epoch <= epoch_of_request_max ||
+         (epoch <= epoch_of_response_max && epoch - epoch_ <= epoch_step_max);
 }
 
 // What only the leader may answer, and only in the epoch that both know.
@@ -362,7 +380,7 @@ void Raft::leave_leadership() {
 }
 
 bool Raft::learn(int32_t leader_id, int32_t epoch, const std::optional<RaftAddress>& address) {
-  if (epoch < epoch_) {
+  if (epoch < epoch_ || epoch > std::max(epoch_, epoch_of_response_max)) {
     return false;
   }
   if (epoch == epoch_ && (leader_id < 0 || leader_id == config_.node_id || leader_.id >= 0)) {

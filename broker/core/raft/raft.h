@@ -220,7 +220,7 @@ class Raft {
   void become_unattached(int32_t epoch);
   void become_follower(int32_t epoch, RaftAddress leader);
   void leave_leadership();
-  // Learns leader and epoch from a message; false: the message is of an older epoch.
+  // Learns leader and epoch from a message; false: its epoch is older, or among the last ones.
   bool learn(int32_t leader_id, int32_t epoch, const std::optional<RaftAddress>& address);
   void save();
   ReplicaKey vote_in(const QuorumState& state) const;
@@ -238,6 +238,8 @@ class Raft {
   size_t majority() const { return voters().size() / 2 + 1; }
   bool names_this_node(int32_t id, const Uuid& directory_id) const;
   bool wrong_cluster(const std::optional<std::string>& cluster_id) const;
+  // Whether a request may make this node adopt the epoch.
+  bool may_be_asked_in(int32_t epoch) const;
   ErrorCode check_leader_request(int32_t epoch) const;
   void send(const RaftAddress& to, RaftRequest request, bool pre_vote = false);
   bool is_in_flight(size_t kind, int32_t to) const;

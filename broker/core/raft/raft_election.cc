@@ -212,7 +212,7 @@ VoteResponse Raft::judge(const VoteRequest& request) {
   topic.topic_name = raft_topic;
   auto& answer = topic.partitions.emplace_back();
   const bool impossible = asked->replica_id < 0 || asked->last_offset < 0 ||
-                          asked->last_offset_epoch < 0 ||
+                          asked->last_offset_epoch < 0 || !may_be_asked_in(asked->replica_epoch) ||
                           (asked->pre_vote ? asked->last_offset_epoch > asked->replica_epoch
                                            : asked->last_offset_epoch >= asked->replica_epoch);
   ErrorCode error = ErrorCode::None;

@@ -279,7 +279,7 @@ ErrorCode Raft::judge_claim(const Request& request, const Claim* told) const {
   if (wrong_cluster(request.cluster_id)) {
     return ErrorCode::InconsistentClusterId;
   }
-  if (told == nullptr || told->leader_id < 0) {
+  if (told == nullptr || told->leader_id < 0 || !may_be_asked_in(told->leader_epoch)) {
     return ErrorCode::InvalidRequest;
   }
   if (told->leader_epoch < epoch_) {

@@ -163,6 +163,11 @@ void Raft::take_fetched(const FetchResponse::PartitionData& partition) {
     return;
   }
   if (partition.snapshot_id.end_offset >= 0) {
+    if (partition.snapshot_id.epoch > epoch_) {
+      say(fmt::format("A snapshot of epoch {} is refused in epoch {}", partition.snapshot_id.epoch,
+                      epoch_));
+      return;
+    }
     snapshot_fetch_ =
         SnapshotFetch{{partition.snapshot_id.end_offset, partition.snapshot_id.epoch}, 0, false};
     say(fmt::format("Fetching snapshot {}", snapshot_file_name(snapshot_fetch_->id)));

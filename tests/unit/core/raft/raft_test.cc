@@ -318,5 +318,55 @@ TEST_F(RaftTest, ImpossibleQuorumsAreRefusedWithAReason) {
             std::string::npos);
 }
 
+TEST_F(RaftTest, NoRequestMakesANodeAdoptOneOfTheLastEpochs) {
+  Raft raft = alone();
+  raft.step(raft_event::Start{}, 0);
+  const auto claim = [](auto request, int32_t epoch) {
+    request.topics.emplace_back().topic_name = raft_topic;
+    auto& partition = request.topics[0].partitions.emplace_back();
+    partition.leader_id = 7;
+    partition.leader_epoch = epoch;
+    return request;
+  };
+  for (const int32_t epoch : {INT32_MAX, INT32_MAX - 1, INT32_MAX - 100'000'000}) {
+    VoteRequest vote;
+    vote.topics.emplace_back().topic_name = raft_topic;
+    auto& asked = vote.topics[0].partitions.emplace_back();
+    asked.replica_id = 7;
+    asked.replica_epoch = epoch;
+    const RaftOutput voted = raft.step(raft_event::Request{1, 0, vote}, 1);
+    const auto& answer = std::get<VoteResponse>(voted.replies.at(0).response);
+    EXPECT_EQ(ErrorCode{answer.topics.at(0).partitions.at(0).error_code},
+              ErrorCode::InvalidRequest);
+    raft.step(raft_event::Request{2, 0, claim(BeginQuorumEpochRequest{}, epoch)}, 1);
+    raft.step(raft_event::Request{3, 0, claim(EndQuorumEpochRequest{}, epoch)}, 1);
+    EXPECT_EQ(raft.epoch(), 1) << epoch;
+    EXPECT_TRUE(raft.is_leader()) << epoch;
+  }
+}
+
+TEST_F(RaftTest, NoResponseMakesANodeAdoptOneOfTheLastEpochs) {
+  Raft raft = make(history(0, 0, {-1, 0, voters({1, 2, 3})}));
+  raft.step(raft_event::Start{}, 0);
+  const RaftOutput asked = raft.step(raft_event::Tick{}, 60'000);
+  const auto sent = std::ranges::find_if(asked.sends, [](const RaftSend& each) {
+    return std::holds_alternative<VoteRequest>(each.request);
+  });
+  ASSERT_NE(sent, asked.sends.end());
+  VoteResponse response;
+  response.topics.emplace_back().topic_name = raft_topic;
+  auto& answer = response.topics[0].partitions.emplace_back();
+  answer.leader_id = -1;
+  answer.leader_epoch = INT32_MAX - 1;
+  raft.step(raft_event::Response{sent->id, response}, 60'000);
+  EXPECT_EQ(raft.epoch(), 0);
+}
+
+TEST_F(RaftTest, ALogInTheLastEpochIsRefusedWithAReason) {
+  const auto raft = Raft::create(config_, random_, {}, history(1, INT32_MAX, {-1, 0, voters({1})}));
+  ASSERT_FALSE(raft);
+  EXPECT_TRUE(raft.error().message.contains("last epoch"));
+}
+
 }  // namespace
 }  // namespace kafka
