@@ -10,7 +10,9 @@
 #include <tuple>
 
 #include "broker/core/controller/controller.h"
+#include "broker/core/controller/features.h"
 #include "broker/core/controller/uuids.h"
+#include "broker/core/security/host_pattern.h"
 
 namespace kafka {
 namespace {
@@ -82,7 +84,26 @@ AclFilter filter_of(const Request& request) {
           request.permission_type};
 }
 
-Result<> check_new(const Acl& acl) {
+Result<> check_acl_host(const std::string& host, int16_t metadata_level) {
+  if (host.empty()) {
+    return invalid_acl("Host pattern cannot be null or empty");
+  }
+  if (!host.contains('/')) {
+    return {};
+  }
+  if (metadata_level < metadata_version::cidr_acls) {
+    return fail(ErrorCode::UnsupportedVersion,
+                "CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.");
+  }
+  if (!is_cidr_range(host)) {
+    return invalid_acl(fmt::format(
+        "Invalid CIDR notation '{}': write an address and a prefix length, such as 10.0.0.0/8",
+        host));
+  }
+  return {};
+}
+
+Result<> check_new(const Acl& acl, int16_t metadata_level) {
   if (acl.resource_type <= any || acl.resource_type > last_resource) {
     return invalid_acl(fmt::format("Invalid resourceType {}", acl.resource_type));
   }
@@ -107,7 +128,7 @@ Result<> check_new(const Acl& acl) {
                     "from its name)",
                     acl.principal));
   }
-  return {};
+  return check_acl_host(acl.host, metadata_level);
 }
 
 Acl acl_of(const CreateAclsRequest::AclCreation& creation) {
@@ -169,7 +190,7 @@ AclCreation create_acls(const MetadataImage& image, const CreateAclsRequest& req
   for (Acl& acl : wanted) {
     auto& result = decision.reply.results.emplace_back();
     result.error_message = std::nullopt;
-    if (auto valid = check_new(acl); !valid) {
+    if (auto valid = check_new(acl, image.metadata_version()); !valid) {
       result.error_code = static_cast<int16_t>(valid.error().code);
       result.error_message = std::move(valid.error().message);
     } else if (existing.insert(content_of(acl)).second) {

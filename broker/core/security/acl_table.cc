@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/core/security/host_pattern.h"
+
 namespace kafka {
 namespace {
 
@@ -22,7 +24,7 @@ bool names_operation(const AclTable::Acl& acl, AclOperation asked) {
 }
 
 bool names_host(const AclTable::Acl& acl, const Subject& subject) {
-  return acl.host == acl_wildcard || acl.host == subject.host;
+  return host_matches(acl.host, subject.host);
 }
 
 bool applies(const AclTable::Acl& acl, const Subject& subject, AclOperation asked) {

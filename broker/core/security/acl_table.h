@@ -1,7 +1,7 @@
 // AclTable: all ACLs of a cluster, and what they say about an action.
 //
 // An ACL covers a resource by its literal name, by a prefix, or by the literal name "*". It applies
-// if its principal (or User:*), host (or *) and operation (or All) also match. A DENY wins over an
+// if its principal (or User:*), host (host_pattern.h) and operation (or All) also match. A DENY wins over an
 // ALLOW. Allowing Read, Write, Delete or Alter also allows Describe, and allowing AlterConfigs also
 // allows DescribeConfigs. A DENY implies nothing.
 //

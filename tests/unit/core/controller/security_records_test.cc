@@ -220,6 +220,20 @@ TEST_F(Acls, NonsenseIsRefused) {
   }
 }
 
+TEST_F(Acls, ARangeOfHostsMustBeValidAndNeedsItsMetadataVersion) {
+  const auto outcome = [&](const std::string& host) {
+    auto asked = acl("t");
+    asked.host = host;
+    create({asked});
+    return code(last_.results.at(0).error_code);
+  };
+  EXPECT_EQ(outcome("10.0.0.0/8"), ErrorCode::None);
+  EXPECT_EQ(outcome("10.0.0.0/33"), ErrorCode::InvalidRequest);
+  EXPECT_EQ(outcome(""), ErrorCode::InvalidRequest);
+  set_feature("metadata.version", 31);
+  EXPECT_EQ(outcome("10.0.0.0/16"), ErrorCode::UnsupportedVersion);
+}
+
 // --- delegation tokens
 
 class Tokens : public ControllerTest {
