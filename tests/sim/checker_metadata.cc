@@ -74,12 +74,13 @@ uint64_t digest_of(const MetadataImage& image) {
 }
 
 // The topic's own, or else the cluster's; never more than there are replicas.
-size_t min_insync_replicas(const MetadataImage& image, const TopicImage& topic) {
+size_t min_insync_replicas(const MetadataImage& image, const TopicImage& topic,
+                           const PartitionImage& partition) {
   const std::string name = "min.insync.replicas";
   const ConfigMap& own = image.topic_configs(topic.name);
   const ConfigMap& configs =
       own.contains(name) ? own : image.configs({ConfigResourceType::Broker, ""});
-  return std::min<size_t>(std::stoul(configs.at(name)), topic.partitions.front().replicas.size());
+  return std::min<size_t>(std::stoul(configs.at(name)), partition.replicas.size());
 }
 
 }  // namespace
@@ -243,7 +244,7 @@ void Checker::check_eligible(const MetadataImage& image, const TopicIdPartition&
                              const PartitionImage& partition, const InSync& before) {
   if (!before.has_elr || partition.partition_epoch != before.partition_epoch + 1 ||
       partition.leader_recovery_state == leader_recovering ||
-      partition.isr.size() >= min_insync_replicas(image, *image.topic(key.topic_id))) {
+      partition.isr.size() >= min_insync_replicas(image, *image.topic(key.topic_id), partition)) {
     return;
   }
   for (const auto& [id, epoch] : before.broker_epochs) {

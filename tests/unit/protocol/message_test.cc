@@ -30,7 +30,7 @@ std::string decode_error(const Bytes& bytes, int16_t version) {
 }
 
 TEST(Message, VersionsOutsideOfTheRangeDoNotExist) {
-  for (const int16_t version : {-1, 5, 32767}) {
+  for (const int16_t version : {-1, 6, 32767}) {
     const auto decoded = decode<ApiVersionsRequest>(Bytes{}, version);
     ASSERT_FALSE(decoded);
     EXPECT_EQ(decoded.error().code, ErrorCode::UnsupportedVersion);

@@ -48,7 +48,7 @@ TEST_F(PartitionEpochs, AreNotRestatedAmongNodesOfThisRelease) {
 
 TEST_F(PartitionEpochs, RiseToOneValueOnEveryNode) {
   register_controller_of_0_10();
-  const std::string before = partition("shrunk", 0);
+  PartitionImage before = shrunk_in(state());
   std::vector<MetadataImage> others;
   others.push_back(image_ahead_by(-1));
   others.push_back(image_ahead_by(1));
@@ -57,7 +57,8 @@ TEST_F(PartitionEpochs, RiseToOneValueOnEveryNode) {
   ASSERT_EQ(batches.size(), 1u);
   ASSERT_EQ(batches.front().size(), 1u);
   apply(batches);
-  EXPECT_EQ(partition("shrunk", 0), before);
+  before.partition_epoch = shrunk_in(state()).partition_epoch;
+  EXPECT_EQ(partition("shrunk", 0), text_of(before));
   for (MetadataImage& other : others) {
     const int32_t counted = shrunk_in(other).partition_epoch;
     must(other.apply(batches.front().front()));
