@@ -237,6 +237,6 @@ def test_apache_kafka_formats_what_we_format(tmp_path, java_tools):
 def dump(java_tools, file):
     """The records of a checkpoint, without times and ids."""
     dumped = java_tools.check("kafka-dump-log", "--cluster-metadata-decoder", "--files", file)
-    text = re.sub(r"CreateTime: \d+|crc: \d+|[\w/.-]+/bootstrap.checkpoint", "", dumped)
+    text = re.sub(r"CreateTime: \d+|crc: \d+", "", dumped)
     text = re.sub(r'"voterDirectoryId":"[^"]+"|"lastContainedLogTimestamp":\d+', "", text)
     return re.sub(r"Dumping \S+", "", text)

@@ -24,14 +24,6 @@ int16_t level_in(const std::vector<MetadataRecord>& records, std::string_view fe
 
 }  // namespace
 
-Result<Bytes> encode_bootstrap(std::span<const MetadataRecord> records, int64_t wall_ms) {
-  SnapshotContent content;
-  content.timestamp = wall_ms;
-  content.metadata_version = metadata_version::latest;
-  content.records = records;
-  return encode_snapshot(content);
-}
-
 Result<std::vector<MetadataRecord>> decode_data_records(std::span<const uint8_t> bytes) {
   std::vector<MetadataRecord> records;
   Result<> outcome;

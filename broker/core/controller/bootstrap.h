@@ -1,12 +1,12 @@
-// bootstrap.checkpoint and the first records of a new cluster.
+// The first records of a new cluster.
 //
-// kafka-storage format writes the feature levels of a new cluster to bootstrap.checkpoint.
-// The first active controller writes them to the log as one batch:
+// kafka-storage format writes the feature levels of a new cluster to the snapshot at offset 0. They
+// are not committed there. The first active controller writes them to the log as one batch:
 //
-//   BeginTransaction("Bootstrap records"), the records of bootstrap.checkpoint in their order,
+//   BeginTransaction("Bootstrap records"), the snapshot's records in their order,
 //   Config(broker default, min.insync.replicas) if eligible leader replicas are on, EndTransaction
 //
-// Apache Kafka 4.4 puts them into the snapshot at offset 0 instead. They are not committed there.
+// A directory that was formatted before Kafka 4.4 has them in bootstrap.checkpoint.
 // Without either file a cluster begins with the newest metadata.version and no other record.
 #pragma once
 
@@ -22,7 +22,6 @@ namespace kafka {
 
 inline constexpr std::string_view bootstrap_file = "bootstrap.checkpoint";
 
-Result<Bytes> encode_bootstrap(std::span<const MetadataRecord> records, int64_t wall_ms);
 // The records of these batches, without control records.
 Result<std::vector<MetadataRecord>> decode_data_records(std::span<const uint8_t> bytes);
 // The same, but they must set metadata.version.

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/controller/bootstrap.h"
 #include "broker/core/controller/features.h"
 #include "broker/core/raft/metadata_log.h"
 #include "broker/core/raft/snapshot.h"
@@ -153,18 +152,11 @@ Result<> make_directories(Files& files, const std::string& path) {
   }
 }
 
-Result<> write_initial_snapshot(Files& files, const std::string& log_dir, const VoterSet& voters,
-                                int64_t wall_ms) {
+Result<> write_initial_snapshot(Files& files, const std::string& log_dir, const Bytes& snapshot) {
   const std::string directory = fmt::format("{}/{}", log_dir, metadata_partition_directory);
   TRY(make_directories(files, directory));
-  SnapshotContent content;
-  content.last_contained_timestamp = wall_ms;
-  content.timestamp = wall_ms;
-  content.kraft_version = 1;
-  content.voters = voters;
-  const auto bytes = TRY(encode_snapshot(content));
   const std::string file = fmt::format("{}/{}", directory, snapshot_file_name({0, 0}));
-  TRY(write_file_atomically(files, file, text_of(bytes)));
+  TRY(write_file_atomically(files, file, text_of(snapshot)));
   return files.make_read_only(file);
 }
 
@@ -185,18 +177,6 @@ std::string bootstrap_line(const std::vector<MetadataRecord>& records, int16_t l
       "Bootstrap metadata: BootstrapMetadata(records=[{}], metadataVersionLevel={}, "
       "source=format command)",
       list, level);
-}
-
-// meta.properties comes last: with it the directory counts as formatted.
-Result<> write_directory(Files& files, const std::string& path, const MetaProperties& properties,
-                         const Bytes& bootstrap, const VoterSet& voters, int64_t wall_ms) {
-  TRY(make_directories(files, path));
-  TRY(write_file_atomically(files, fmt::format("{}/{}", path, bootstrap_file), text_of(bootstrap)));
-  if (!voters.empty()) {
-    TRY(write_initial_snapshot(files, path, voters, wall_ms));
-  }
-  return write_file_atomically(files, fmt::format("{}/{}", path, meta_properties_file),
-                               format_meta_properties(properties));
 }
 
 // What is to be written, decided before anything is.
@@ -255,6 +235,17 @@ Result<Plan> plan_format(Files& files, Random& random, const BrokerConfig& confi
   return plan;
 }
 
+Result<Bytes> encode_initial_snapshot(const Plan& plan, int64_t wall_ms) {
+  SnapshotContent content;
+  content.last_contained_timestamp = wall_ms;
+  content.timestamp = wall_ms;
+  content.metadata_version = plan.metadata_level();
+  content.kraft_version = plan.source == VoterSource::Static ? 0 : 1;
+  content.voters = plan.voters;
+  content.records = plan.bootstrap;
+  return encode_snapshot(content);
+}
+
 }  // namespace
 
 Result<FormatReport> format_storage(Files& files, Random& random, const BrokerConfig& config,
@@ -265,7 +256,7 @@ Result<FormatReport> format_storage(Files& files, Random& random, const BrokerCo
     report.lines.emplace_back("All of the log directories are already formatted.");
     return report;
   }
-  const auto bootstrap = TRY(encode_bootstrap(plan.bootstrap, wall_ms));
+  const auto snapshot = TRY(encode_initial_snapshot(plan, wall_ms));
   report.lines.push_back(bootstrap_line(plan.bootstrap, plan.metadata_level()));
   for (const LogDir& directory : plan.directories) {
     if (directory.properties) {
@@ -280,8 +271,13 @@ Result<FormatReport> format_storage(Files& files, Random& random, const BrokerCo
                                        kind_of(directory.path, config, plan.source, plan.voters),
                                        directory.path,
                                        metadata_version_name(plan.metadata_level())));
-    TRY(write_directory(files, directory.path, properties, bootstrap,
-                        holds_metadata ? plan.voters : VoterSet{}, wall_ms));
+    TRY(make_directories(files, directory.path));
+    if (holds_metadata && config.is_controller) {
+      TRY(write_initial_snapshot(files, directory.path, snapshot));
+    }
+    // meta.properties comes last: with it the directory counts as formatted.
+    TRY(write_file_atomically(files, fmt::format("{}/{}", directory.path, meta_properties_file),
+                              format_meta_properties(properties)));
     report.formatted.push_back(directory.path);
   }
   return report;

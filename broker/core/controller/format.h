@@ -3,9 +3,9 @@
 // format_storage() refuses or skips directories that are already formatted, and writes
 //
 //   meta.properties        every log directory: cluster id, node id, directory id
-//   bootstrap.checkpoint   every log directory: the feature levels the first controller will write
 //   __cluster_metadata-0/00000000000000000000-0000000000.checkpoint
-//                          dynamic voters, in metadata.log.dir: kraft.version 1 and the voter set
+//                          a controller's metadata.log.dir: the records that the first
+//                          controller will write, and the voters of a dynamic quorum
 //
 // Note: notes/metadata_log.md
 #pragma once
@@ -46,7 +46,7 @@ enum class VoterSource {
   Elsewhere  // --no-initial-controllers, or a broker: the quorum's log will tell
 };
 
-// The FeatureLevel records of bootstrap.checkpoint: metadata.version first, then by name, without
+// The FeatureLevel records of a new cluster: metadata.version first, then by name, without
 // features at level 0. kraft.version is checked but left out: it is stored with the voters.
 Result<std::vector<MetadataRecord>> format_features(const FormatOptions& options,
                                                     VoterSource voters);

@@ -1,6 +1,6 @@
 // Kraft: how a controller handles a cluster's bootstrap records (bootstrap.h).
 //
-// Apache Kafka 4.4 formats them into the snapshot at offset 0. Up to release 0.7, a controller took
+// The formatter puts them into the snapshot at offset 0. Up to release 0.7, a controller took
 // that snapshot for committed metadata and never appended its records, so no broker got them. Such
 // a cluster is repaired when its nodes start:
 //

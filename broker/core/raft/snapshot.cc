@@ -48,7 +48,9 @@ Result<Bytes> encode_snapshot(const SnapshotContent& content) {
     KRaftVersionRecord kraft_version;
     kraft_version.k_raft_version = content.kraft_version;
     head.emplace_back(kraft_version);
-    head.emplace_back(to_record(content.voters));
+    if (!content.voters.empty()) {
+      head.emplace_back(to_record(content.voters));
+    }
   }
   TRY(append_control_batch(head, place, bytes));
   place.base_offset += static_cast<int64_t>(head.size());

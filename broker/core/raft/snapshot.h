@@ -6,9 +6,8 @@
 //               data:    the image as records
 //               control: SnapshotFooter; without it the file is not complete
 //
-// bootstrap.checkpoint has the same form. The 0-0 checkpoint of a formatted directory holds only
-// the control records: a dynamic quorum starts from it. (Apache Kafka 4.4 adds those of
-// bootstrap.checkpoint.) No node fetches it.
+// The 0-0 checkpoint of a formatted controller holds the first voters of a dynamic quorum, and the
+// cluster's first records (bootstrap.h). No node fetches it.
 #pragma once
 
 #include <cstdint>

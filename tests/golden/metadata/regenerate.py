@@ -4,7 +4,7 @@
 
 static/  controller.quorum.voters: __cluster_metadata-0 with log, snapshot and quorum-state
 dynamic/ the same of a node formatted with --standalone, and its 0-0 checkpoint
-bootstrap.checkpoint  of a freshly formatted directory
+bootstrap.checkpoint  stays as Apache Kafka 4.3.0 formatted it, because 4.4 no longer writes this file
 
 Ids, times and offsets differ from run to run; expected.json says what the test has to know of them.
 """
@@ -84,7 +84,6 @@ def keep(node, folder):
 def make(name, options, scratch):
     node = nodes.ApacheKafka(scratch / name, properties=ACCESS, format_options=options)
     with node:
-        bootstrap = (node.data / "bootstrap.checkpoint").read_bytes()
         fill(node)
         node.restart()  # a second epoch
         node.kill()     # and one that ends without a clean stop
@@ -92,15 +91,13 @@ def make(name, options, scratch):
         node.description = topics(node, "--describe")
     shutil.rmtree(HERE / name, ignore_errors=True)
     keep(node, HERE / name)
-    return bootstrap
 
 
 def main():
     with tempfile.TemporaryDirectory() as scratch:
         scratch = pathlib.Path(scratch)
-        bootstrap = make("static", [], scratch)
+        make("static", [], scratch)
         make("dynamic", ["--standalone"], scratch)
-        (HERE / "bootstrap.checkpoint").write_bytes(bootstrap)
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "broker/core/controller/features.h"
+#include "broker/core/raft/snapshot.h"
 #include "tests/support/source_folder.h"
 #include "tests/unit/core/controller/heartbeats.h"
 
@@ -141,6 +142,14 @@ BrokerConfig node_config(const ConfigMap& more) {
   }
   std::erase_if(properties, [](const auto& entry) { return entry.second == "(unset)"; });
   return must(parse_broker_config(properties)).config;
+}
+
+Result<Bytes> encode_bootstrap(std::span<const MetadataRecord> records, int64_t wall_ms) {
+  SnapshotContent content;
+  content.timestamp = wall_ms;
+  content.metadata_version = metadata_version::latest;
+  content.records = records;
+  return encode_snapshot(content);
 }
 
 ControllerTest::ControllerTest(const ConfigMap& properties)

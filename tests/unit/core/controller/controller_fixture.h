@@ -11,6 +11,7 @@
 
 #include <map>
 #include <memory>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -40,6 +41,9 @@ std::vector<std::string> texts_of(const RecordBatches& batches);  // "--" betwee
 std::string text_of(const PartitionImage& partition);
 
 Bytes golden_file(const std::string& name);  // below tests/golden
+
+// The content of a bootstrap.checkpoint, as releases before Kafka 4.4 wrote it.
+Result<Bytes> encode_bootstrap(std::span<const MetadataRecord> records, int64_t wall_ms);
 
 using Lines = std::vector<std::string>;
 

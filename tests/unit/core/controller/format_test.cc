@@ -4,6 +4,7 @@
 #include "broker/core/controller/bootstrap.h"
 #include "broker/core/controller/features.h"
 #include "broker/core/controller/metadata_loader.h"
+#include "broker/core/raft/snapshot.h"
 #include "tests/unit/core/controller/controller_fixture.h"
 
 namespace kafka {
@@ -34,7 +35,7 @@ class Format : public ::testing::Test {
     return report ? "" : report.error().message;
   }
   Lines bootstrap(const std::string& directory = "/data") {
-    return texts_of(must(decode_bootstrap(files_.contents(directory + "/bootstrap.checkpoint"))));
+    return texts_of(must(decode_bootstrap(files_.contents(directory + first_checkpoint))));
   }
   std::string meta(const std::string& directory) {
     const Bytes bytes = files_.contents(directory + "/meta.properties");
@@ -50,10 +51,10 @@ class Format : public ::testing::Test {
 TEST_F(Format, StaticVotersNeedTwoFiles) {
   const auto report = must(format(options(), static_));
   EXPECT_EQ(files_.paths_under("/data"),
-            (Lines{"/data/bootstrap.checkpoint", "/data/meta.properties"}));
-  EXPECT_EQ(files_.contents("/data/bootstrap.checkpoint").size(), 411u);
+            (Lines{std::string("/data") + first_checkpoint, "/data/meta.properties"}));
+  EXPECT_EQ(bootstrap().front(), "FeatureLevel metadata.version=33");
   EXPECT_EQ(report.lines.back(),
-            "Formatting metadata directory /data with metadata.version 4.3-IV0.");
+            "Formatting metadata directory /data with metadata.version 4.4-IV2.");
   const auto properties = must(load_meta_properties(files_, static_)).at("/data");
   EXPECT_EQ(properties.cluster_id, options().cluster_id);
   EXPECT_EQ(properties.node_id, 1);
@@ -63,9 +64,8 @@ TEST_F(Format, StaticVotersNeedTwoFiles) {
 TEST_F(Format, StandaloneWritesItselfAsTheOnlyVoter) {
   const auto report = must(format(standalone(), dynamic_));
   EXPECT_EQ(report.lines.back(),
-            "Formatting dynamic metadata voter directory /data with metadata.version 4.3-IV0.");
+            "Formatting dynamic metadata voter directory /data with metadata.version 4.4-IV2.");
   const Bytes checkpoint = files_.contents(std::string("/data") + first_checkpoint);
-  EXPECT_EQ(checkpoint.size(), 241u);  // as Apache Kafka's with listener CONTROLLER on localhost
   MetadataImage image;
   must(MetadataLoader(image, nullptr).load_snapshot(checkpoint, {0, 0}));
   EXPECT_EQ(image.kraft_version(), 1);
@@ -89,11 +89,21 @@ TEST_F(Format, InitialControllersGiveTheDirectoryId) {
   EXPECT_EQ(image.voters().size(), 2u);
 }
 
-TEST_F(Format, ANodeOutsideTheQuorumHasNoCheckpoint) {
+TEST_F(Format, AControllerOutsideTheQuorumKnowsNoVoters) {
   FormatOptions asked = options();
   asked.no_initial_controllers = true;
   must(format(asked, dynamic_));
-  EXPECT_FALSE(files_.exists(std::string("/data") + first_checkpoint));
+  const auto [kraft_version, voters] =
+      must(voters_of_snapshot(files_.contents(std::string("/data") + first_checkpoint)));
+  EXPECT_EQ(kraft_version, 1);
+  EXPECT_TRUE(voters.empty());
+}
+
+TEST_F(Format, ABrokerGetsNoFirstRecords) {
+  must(format(options(), node_config({{"process.roles", "broker"},
+                                      {"node.id", "2"},
+                                      {"listeners", "PLAINTEXT://localhost:9092"}})));
+  EXPECT_EQ(files_.paths_under("/data"), Lines{"/data/meta.properties"});
 }
 
 TEST_F(Format, EveryLogDirectoryIsFormatted) {
@@ -103,10 +113,9 @@ TEST_F(Format, EveryLogDirectoryIsFormatted) {
   const auto report = must(format(standalone(), config));
   EXPECT_EQ(report.formatted, (Lines{"/one", "/two/deep"}));
   EXPECT_EQ(report.lines.back(),
-            "Formatting data directory /two/deep with metadata.version 4.3-IV0.");
+            "Formatting data directory /two/deep with metadata.version 4.4-IV2.");
   EXPECT_TRUE(files_.exists(std::string("/one") + first_checkpoint));
   EXPECT_FALSE(files_.exists(std::string("/two/deep") + first_checkpoint));
-  EXPECT_EQ(bootstrap("/one"), bootstrap("/two/deep"));
   const auto properties = must(load_meta_properties(files_, config));
   EXPECT_NE(properties.at("/one").directory_id, properties.at("/two/deep").directory_id);
 }
@@ -144,7 +153,8 @@ TEST_F(Format, AReleaseHasItsFeatures) {
             (Lines{"FeatureLevel metadata.version=25", "FeatureLevel group.version=1",
                    "FeatureLevel transaction.version=2"}));
   EXPECT_EQ(features("4.1").at(1), "FeatureLevel eligible.leader.replicas.version=1");
-  EXPECT_EQ(features("4.3").size(), 6u);
+  EXPECT_EQ(features("4.3").at(3), "FeatureLevel share.version=1");
+  EXPECT_EQ(features("4.4").at(3), "FeatureLevel share.version=2");
 }
 
 TEST_F(Format, FeaturesAreChosenOneByOne) {
@@ -172,7 +182,7 @@ TEST_F(Format, WhatCannotBeIsRefused) {
   EXPECT_NE(refusal(feature("foo", 1), static_).find("Unsupported feature: foo"),
             std::string::npos);
   EXPECT_NE(refusal(feature("group.version", 7), static_).find("no level 7"), std::string::npos);
-  EXPECT_NE(refusal(feature("metadata.version", 31), static_).find("31"), std::string::npos);
+  EXPECT_NE(refusal(feature("metadata.version", 34), static_).find("34"), std::string::npos);
   EXPECT_NE(refusal(feature("kraft.version", 1), static_).find("kraft.version"), std::string::npos);
   FormatOptions no_kraft = standalone();
   no_kraft.features = {{"kraft.version", 0}};
