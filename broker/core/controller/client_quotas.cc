@@ -138,7 +138,10 @@ Result<> check_value(const std::string& key, double value, bool of_ip) {
   if (known == std::end(quota_keys) || known->of_ip != of_ip) {
     return invalid_quota("Invalid configuration key " + key);
   }
-  if (!(value > 0)) {  // nor what is no number
+  if (!std::isfinite(value)) {
+    return invalid_quota(fmt::format("Quota {} must be a finite number", key));
+  }
+  if (value <= 0) {
     return invalid_quota(fmt::format("Quota {} must be greater than 0", key));
   }
   if (known->type == ConfigType::Double) {

@@ -20,6 +20,13 @@ const PartitionImage* TopicImage::partition(int32_t index) const {
   return known ? &partitions[static_cast<size_t>(index)] : nullptr;
 }
 
+bool BrokerImage::is_fully_cordoned() const {
+  return cordoned_log_dirs && !log_dirs.empty() &&
+         std::ranges::all_of(log_dirs, [&](const Uuid& directory) {
+           return std::ranges::count(*cordoned_log_dirs, directory) > 0;
+         });
+}
+
 const Endpoint* BrokerImage::endpoint(std::string_view listener) const {
   return find_endpoint(endpoints, listener);
 }

@@ -121,6 +121,8 @@ struct BrokerImage {
   // Null if the broker has no such listener.
   const Endpoint* endpoint(std::string_view listener) const;
   bool usable() const { return !fenced && !in_controlled_shutdown; }
+  // Whether the broker has named its log directories, and has cordoned each of them.
+  bool is_fully_cordoned() const;
 
   friend bool operator==(const BrokerImage&, const BrokerImage&) = default;
 };

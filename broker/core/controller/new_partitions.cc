@@ -33,6 +33,12 @@ Result<> check_replicas(const std::vector<int32_t>& replicas, const MetadataImag
           "The manual partition assignment includes broker {}, but no such broker is registered.",
           id));
     }
+    if (image.broker(id)->is_fully_cordoned()) {
+      return bad_assignment(
+          fmt::format("The manual partition assignment includes broker {}, but all its log "
+                      "directories are cordoned.",
+                      id));
+    }
     if (!seen.insert(id).second) {
       return bad_assignment(fmt::format(
           "The manual partition assignment includes the broker {} more than once.", id));

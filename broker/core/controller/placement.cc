@@ -10,13 +10,9 @@ namespace kafka {
 namespace {
 
 bool takes_new_replicas(const BrokerImage& broker) {
-  const bool all_cordoned = broker.cordoned_log_dirs && !broker.log_dirs.empty() &&
-                            std::ranges::all_of(broker.log_dirs, [&](const Uuid& directory) {
-                              return std::ranges::count(*broker.cordoned_log_dirs, directory) > 0;
-                            });
   // The flag stays until the next registration. A broker that has stopped counts like a dead one.
   const bool is_stopping = broker.in_controlled_shutdown && !broker.fenced;
-  return !is_stopping && !all_cordoned;
+  return !is_stopping && !broker.is_fully_cordoned();
 }
 
 template <class T>

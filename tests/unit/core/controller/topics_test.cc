@@ -3,6 +3,7 @@
 #include <set>
 
 #include "broker/core/controller/features.h"
+#include "broker/core/controller/new_partitions.h"
 #include "tests/unit/core/controller/controller_fixture.h"
 
 namespace kafka {
@@ -322,6 +323,22 @@ TEST_F(TopicsThatStay, DeletionCanBeDisabled) {
   EXPECT_EQ(remove("t", {}, 6).error_code, static_cast<int16_t>(ErrorCode::TopicDeletionDisabled));
   EXPECT_EQ(remove("t", {}, 2).error_code, static_cast<int16_t>(ErrorCode::InvalidRequest));
   EXPECT_NE(state().topic("t"), nullptr);
+}
+
+using CordonedBroker = ControllerTest;
+
+TEST_F(CordonedBroker, IsRefusedInAManualAssignment) {
+  add_broker(1);
+  add_broker(2);
+  BrokerRegistrationChangeRecord cordon;
+  cordon.broker_id = 2;
+  cordon.broker_epoch = epoch_of(2);
+  cordon.cordoned_log_dirs = state().broker(2)->log_dirs;
+  apply({cordon});
+  EXPECT_TRUE(check_replicas({1}, state()));
+  const Result<> refused = check_replicas({1, 2}, state());
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, ErrorCode::InvalidReplicaAssignment);
 }
 
 }  // namespace
