@@ -7,7 +7,7 @@ namespace {
 
 // Tags in headers: none is defined yet, all are skipped.
 void skip_tags(Reader& in) {
-  for (uint32_t left = in.uvarint(); left != 0 && in.ok(); --left) {
+  for (uint32_t left = detail::read_tag_count(in); left != 0 && in.ok(); --left) {
     in.uvarint();
     in.take(in.uvarint());
   }

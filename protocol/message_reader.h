@@ -42,10 +42,27 @@ inline void read_sized(Reader& in, Layout, Bytes& value, size_t n) {
   }
 }
 
+// Apache Kafka's decoders have the same limits.
+inline constexpr size_t array_elements_max = 1'000'000;
+inline constexpr uint32_t tagged_fields_max = 10'000;
+
+// Reads the number of tagged fields that follow.
+inline uint32_t read_tag_count(Reader& in) {
+  const uint32_t count = in.uvarint();
+  if (count > tagged_fields_max) {
+    in.fail("a struct has more than 10000 tagged fields");
+  }
+  return count;
+}
+
 // Whether `n` elements can be in the rest of the message, and in the memory that it may take.
 inline bool admit_array(Reader& in, size_t n, size_t least_bytes_each, size_t memory_each) {
   if (n > in.remaining() / least_bytes_each) [[unlikely]] {
     in.fail("an array has more elements than the message has bytes");
+    return false;
+  }
+  if (n > array_elements_max) [[unlikely]] {
+    in.fail("an array has more than 1000000 elements");
     return false;
   }
   return in.charge(n * memory_each);
@@ -172,7 +189,7 @@ struct TagReader {
 template <class S>
 void read_tags(Reader& in, Layout layout, S& value) {
   int64_t last = -1;
-  for (uint32_t left = in.uvarint(); left != 0 && in.ok(); --left) {
+  for (uint32_t left = read_tag_count(in); left != 0 && in.ok(); --left) {
     const uint32_t tag = in.uvarint();
     if (static_cast<int64_t>(tag) <= last) {
       in.fail("tagged fields are not in ascending order");

@@ -232,5 +232,31 @@ TEST(Message, JsonEscapesWhatItMust) {
   EXPECT_EQ(to_json(request, 0), R"({"key":"a\"b\\c\n\u0001"})");
 }
 
+TEST(Message, AnArrayHasAtMostAMillionElements) {
+  const auto with_partitions = [](size_t count) {
+    OffsetFetchRequest request;
+    request.topics.emplace().emplace_back().partition_indexes.resize(count);
+    return decode_error<OffsetFetchRequest>(*encode(request, 1), 1);
+  };
+  EXPECT_EQ(with_partitions(1'000'000), "");
+  EXPECT_TRUE(with_partitions(1'000'001).contains("more than 1000000 elements"));
+}
+
+TEST(Message, AStructHasAtMostTenThousandTaggedFields) {
+  const auto with_empty_tags = [](uint32_t count) {
+    Writer out;
+    out.uvarint(1);  // The client's name and version are empty.
+    out.uvarint(1);
+    out.uvarint(count);
+    for (uint32_t tag = 0; tag < count; ++tag) {
+      out.uvarint(tag);
+      out.uvarint(0);
+    }
+    return decode_error<ApiVersionsRequest>(out.take(), 3);
+  };
+  EXPECT_EQ(with_empty_tags(10'000), "");
+  EXPECT_TRUE(with_empty_tags(10'001).contains("more than 10000 tagged fields"));
+}
+
 }  // namespace
 }  // namespace kafka
