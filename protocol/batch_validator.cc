@@ -107,7 +107,7 @@ class RecordSource {
 // One record, measured while it is passed over. The first thing that is wrong stops the walk.
 class RecordWalk {
  public:
-  explicit RecordWalk(RecordSource& source) : source_(source) {}
+  RecordWalk(RecordSource& source, int32_t length_max) : source_(source), length_max_(length_max) {}
 
   int64_t timestamp_delta = 0;
   int32_t offset_delta = 0;
@@ -118,6 +118,9 @@ class RecordWalk {
     int32_t length = 0;
     if (!source_.varint(length) || length < 0) {
       return "the records end before their number is reached";
+    }
+    if (length > length_max_) [[unlikely]] {
+      return "a decompressed record is larger than max.decompressed.message.bytes allows";
     }
     end_ = source_.position() + static_cast<uint64_t>(length);
     source_.prefetch(4 * (static_cast<size_t>(length) + 2));  // the next records tend to be alike
@@ -162,6 +165,7 @@ class RecordWalk {
   }
 
   RecordSource& source_;
+  int32_t length_max_;
   uint64_t end_ = 0;
   int32_t last_length_ = 0;
 };
@@ -276,7 +280,8 @@ Result<int64_t> BatchValidator::walk(const BatchView& batch, Codec codec, const 
     TRY(decompressor_.begin(codec, batch.records(), rules.unpacked_max));
     source = RecordSource(decompressor_);
   }
-  RecordWalk record(source);
+  RecordWalk record(source,
+                    codec == Codec::None ? INT32_MAX : rules.max_decompressed_message_bytes);
   int64_t max_timestamp = -1;
   ErrorCode refusal = ErrorCode::None;
   int32_t without_key = 0;

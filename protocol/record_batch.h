@@ -217,6 +217,7 @@ struct BatchRules {
   int64_t timestamp_after_max_ms = 3'600'000;
   int64_t now_ms = 0;
   size_t unpacked_max = decompressed_bytes_max;
+  int32_t max_decompressed_message_bytes = INT32_MAX;  // for each record of a compressed batch
 };
 
 struct ValidBatch {

@@ -42,6 +42,7 @@ BatchRules batch_rules(const TopicConfig& config, int16_t produce_version, int64
   rules.log_append_time = config.message_timestamp_type == "LogAppendTime";
   rules.keys_required = config.compact;
   rules.max_message_bytes = config.max_message_bytes;
+  rules.max_decompressed_message_bytes = config.max_decompressed_message_bytes;
   rules.timestamp_before_max_ms = config.message_timestamp_before_max_ms;
   rules.timestamp_after_max_ms = config.message_timestamp_after_max_ms;
   rules.now_ms = wall_ms;
