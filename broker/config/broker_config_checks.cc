@@ -281,6 +281,12 @@ Result<> check_group_limits(const BrokerConfig& config) {
     return invalid_config(
         "group.streams.num.standby.replicas must be at most group.streams.max.standby.replicas");
   }
+  if (number(config, "group.streams.task.offset.interval.ms") <
+      number(config, "group.streams.min.task.offset.interval.ms")) {
+    return invalid_config(
+        "group.streams.task.offset.interval.ms must be at least "
+        "group.streams.min.task.offset.interval.ms");
+  }
   return {};
 }
 

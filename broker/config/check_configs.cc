@@ -28,15 +28,33 @@ Result<> check_group_limit(std::string_view name, int64_t value, const BrokerCon
   if (rest.starts_with("num.")) {
     rest.remove_prefix(std::string_view("num.").size());
   }
-  std::string min = fmt::format("group.{}.min.{}", family, rest);
-  std::string max = fmt::format("group.{}.max.{}", family, rest);
-  if (std::optional<std::string> low = broker.text(min); low && value < to_int(*low)) {
-    return fail(ErrorCode::InvalidConfig,
-                fmt::format("{} must be greater than or equal to {}", name, min));
+  const auto low = broker.text(fmt::format("group.{}.min.{}", family, rest));
+  const auto high = broker.text(fmt::format("group.{}.max.{}", family, rest));
+  if ((!low || value >= to_int(*low)) && (!high || value <= to_int(*high))) {
+    return {};
   }
-  if (std::optional<std::string> high = broker.text(max); high && value > to_int(*high)) {
-    return fail(ErrorCode::InvalidConfig,
-                fmt::format("{} must be less than or equal to {}", name, max));
+  if (low && high) {
+    return invalid_config(
+        fmt::format("{} must be in the range {} to {} inclusive.", name, *low, *high));
+  }
+  return invalid_config(fmt::format("{} must be {} than or equal to {}", name,
+                                    low ? "greater" : "less", low ? *low : *high));
+}
+
+Result<> check_streams_choices(const ConfigMap& values) {
+  if (const auto assignor = values.find("streams.assignor.name");
+      assignor != values.end() && trim(assignor->second) != "sticky") {
+    return invalid_config(
+        fmt::format("streams.assignor.name '{}' is not a registered task assignor. Registered "
+                    "assignors are: [sticky].",
+                    trim(assignor->second)));
+  }
+  if (const auto tags = values.find("streams.rack.aware.assignment.tags"); tags != values.end()) {
+    std::vector<std::string> keys = split_list(tags->second);
+    std::ranges::sort(keys);
+    if (std::ranges::adjacent_find(keys) != keys.end()) {
+      return invalid_config(tags->first + " must not contain duplicate tag keys.");
+    }
   }
   return {};
 }
@@ -246,6 +264,7 @@ Result<> check_group_configs(const ConfigMap& values, const BrokerConfig& broker
       TRY(check_group_limit(name, to_int(value), broker));
     }
   }
+  TRY(check_streams_choices(values));
   return check_group_timeouts(values, broker);
 }
 

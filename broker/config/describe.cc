@@ -222,6 +222,9 @@ std::vector<ConfigEntry> describe_cluster_default(const BrokerConfig& broker) {
 std::vector<ConfigEntry> describe_group(const ConfigMap& overrides, const BrokerConfig& broker) {
   std::vector<ConfigEntry> entries;
   for (const ConfigDef& def : group_configs()) {
+    if (def.internal && !overrides.contains(def.name)) {
+      continue;
+    }
     std::optional<std::string> fallback(def.default_value);
     std::vector<ConfigSynonymValue> synonyms;
     if (std::optional<std::string_view> broker_name = group_synonym(def.name)) {

@@ -15,6 +15,7 @@
 #include "broker/config/topic_config.h"
 #include "broker/core/controller/controller.h"
 #include "broker/core/controller/features.h"
+#include "broker/core/controller/topic_name.h"
 
 namespace kafka {
 namespace {
@@ -109,6 +110,22 @@ Result<> check_min_isr(const ConfigAlteration& alteration, const ConfigMap& conf
   return {};
 }
 
+Result<> check_dead_letter_topic_name(const ConfigMap& configs) {
+  const auto set = configs.find("errors.deadletterqueue.topic.name");
+  const std::string_view topic = set == configs.end() ? std::string_view() : trim(set->second);
+  if (topic.empty()) {
+    return {};
+  }
+  if (topic.starts_with("__")) {
+    return invalid_config(set->first + ": DLQ topic name must not start with '__'");
+  }
+  if (const Result<> valid = check_topic_name(topic); !valid) {
+    return invalid_config(
+        fmt::format("{}: DLQ topic name is not valid - {}", set->first, valid.error().message));
+  }
+  return {};
+}
+
 // Is the resulting set allowed on this resource?
 Result<> check_result(const ConfigAlteration& alteration, const ConfigMap& configs,
                       const MetadataImage& image, const BrokerConfig& config) {
@@ -126,7 +143,8 @@ Result<> check_result(const ConfigAlteration& alteration, const ConfigMap& confi
     case ConfigResourceType::ClientMetrics:
       return check_client_metrics_configs(configs);
     case ConfigResourceType::Group:
-      return check_group_configs(configs, config);
+      TRY(check_group_configs(configs, config));
+      return check_dead_letter_topic_name(configs);
     default:
       return fail(ErrorCode::InvalidRequest,
                   fmt::format("Unknown resource type {}", static_cast<int>(resource.type)));

@@ -67,11 +67,14 @@ TEST(GroupConfigs, StayWithinTheBrokersLimits) {
   EXPECT_EQ(message_of(check_group_configs({{"consumer.session.timeout.ms", "50000"}}, broker)),
             "");
   EXPECT_EQ(message_of(check_group_configs({{"consumer.session.timeout.ms", "5"}}, broker)),
-            "consumer.session.timeout.ms must be greater than or equal to "
-            "group.consumer.min.session.timeout.ms");
+            "consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.");
   EXPECT_EQ(message_of(check_group_configs({{"streams.num.standby.replicas", "3"}}, broker)),
-            "streams.num.standby.replicas must be less than or equal to "
-            "group.streams.max.standby.replicas");
+            "streams.num.standby.replicas must be less than or equal to 2");
+  EXPECT_EQ(message_of(check_group_configs({{"streams.task.offset.interval.ms", "5"}}, broker)),
+            "streams.task.offset.interval.ms must be greater than or equal to 15000");
+  EXPECT_TRUE(check_group_configs({{"streams.assignor.name", "sticky"}}, broker));
+  EXPECT_FALSE(check_group_configs({{"streams.assignor.name", "range"}}, broker));
+  EXPECT_FALSE(check_group_configs({{"streams.rack.aware.assignment.tags", "a, b,a"}}, broker));
   EXPECT_EQ(message_of(check_group_configs({{"foo", "1"}}, broker)),
             "Unknown group config name: foo");
 }
