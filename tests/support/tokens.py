@@ -104,6 +104,7 @@ def token_node(kind: type, folder: pathlib.Path, provider: Provider, changes: di
     scoped = 'unsecuredValidatorRequiredScope="read write" unsecuredValidatorPrincipalClaimName=name'
     properties = jaas_properties("SASL") | provider.properties("SIGNED") | provider.properties("UNNAMED")
     del properties["listener.name.unnamed.sasl.oauthbearer.expected.audience"]
+    properties["listener.name.unnamed.sasl.oauthbearer.allow.unverified.audience"] = "true"
     properties |= {
         "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         "super.users": "User:ANONYMOUS",

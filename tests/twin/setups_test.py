@@ -73,6 +73,7 @@ def test_a_key_for_encryption_verifies_no_token(admitted):
         "sasl.enabled.mechanisms": "OAUTHBEARER",
         "sasl.oauthbearer.jwks.endpoint.url": url,
         "sasl.oauthbearer.expected.audience": "kafka",
+        "sasl.oauthbearer.allow.unverified.issuer": "true",
         "listener.name.one.oauthbearer.sasl.jaas.config": f"{BEARER};",
         "listener.name.one.oauthbearer.sasl.server.callback.handler.class": VALIDATOR,
     }

@@ -131,9 +131,8 @@ Checked<> check_parties(const Json& claims, const BearerRules& rules) {
   if (!rules.issuer.empty() && (issuer == nullptr || *issuer != rules.issuer)) {
     return refused("the token's claim iss is not sasl.oauthbearer.expected.issuer");
   }
-  // A token with an audience is refused if the broker expects no audience (RFC 7519, 4.1.3).
   const std::vector<std::string> audiences = texts_of_member(claims, "aud");
-  if ((claims.contains("aud") || !rules.audiences.empty()) &&
+  if (!rules.audiences.empty() &&
       std::ranges::find_first_of(audiences, rules.audiences) == audiences.end()) {
     return refused("the token's claim aud has none of sasl.oauthbearer.expected.audience");
   }

@@ -32,7 +32,8 @@ struct BearerRules {
   std::string scope_claim = "scope";
   int64_t clock_skew_ms = 0;
   std::vector<std::string> required_scope;  // The scope items that an unsigned token must have.
-  std::vector<std::string> audiences;       // A signed token must name one of these audiences.
+  // A signed token must name one of these audiences. If there are none, any audience is accepted.
+  std::vector<std::string> audiences;
   // The issuer that a signed token must name. If it is empty, any issuer is accepted.
   std::string issuer;
 };

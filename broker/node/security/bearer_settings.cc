@@ -57,6 +57,24 @@ Result<BearerRules> unsigned_rules(const JaasOptions& options) {
   return rules;
 }
 
+// Without these checks, a token that the provider signed for any other service would be accepted.
+Result<> check_parties_are_expected(const Settings& settings, const BearerRules& rules) {
+  const auto missing = [](std::string_view party) {
+    return invalid_config(fmt::format(
+        "Set sasl.oauthbearer.expected.{0}, so that the broker can verify the {0} of each token. "
+        "To accept tokens of any {0}, set sasl.oauthbearer.allow.unverified.{0}=true",
+        party));
+  };
+  if (rules.audiences.empty() &&
+      !to_bool(settings.text("sasl.oauthbearer.allow.unverified.audience"))) {
+    return missing("audience");
+  }
+  if (rules.issuer.empty() && !to_bool(settings.text("sasl.oauthbearer.allow.unverified.issuer"))) {
+    return missing("issuer");
+  }
+  return {};
+}
+
 Result<BearerRules> signed_rules(const Settings& settings, const JaasOptions& options,
                                  IdentityProviders& providers) {
   constexpr int64_t ms_per_second = 1000;
@@ -75,6 +93,7 @@ Result<BearerRules> signed_rules(const Settings& settings, const JaasOptions& op
                     .clock_skew_ms = skew_s * ms_per_second,
                     .audiences = split_list(settings.text("sasl.oauthbearer.expected.audience")),
                     .issuer = settings.text("sasl.oauthbearer.expected.issuer")};
+  TRY(check_parties_are_expected(settings, rules));
   TRY(providers.open_keys(settings, options, rules));
   return rules;
 }

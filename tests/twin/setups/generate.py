@@ -157,6 +157,7 @@ class Author:
         self.options.append(f"-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls={url}")
         self.set(self.pick(["", listener]), {"sasl.oauthbearer.jwks.endpoint.url": url})
         self.set(self.pick(["", listener]), {"sasl.oauthbearer.expected.audience": "shipping, kafka"})
+        self.set("", {"sasl.oauthbearer.allow.unverified.issuer": "true"})
         self.set(listener, {"oauthbearer.sasl.jaas.config": f"{BEARER};"})
         self.set(listener, {"oauthbearer.sasl.server.callback.handler.class": VALIDATOR})
 
