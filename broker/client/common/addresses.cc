@@ -16,7 +16,7 @@ namespace {
 
 std::optional<HostPort> parse_address(std::string_view text) {
   const size_t colon = text.rfind(':');
-  if (colon == std::string_view::npos || colon == 0) {
+  if (colon == std::string_view::npos) {
     return std::nullopt;
   }
   std::string_view host = text.substr(0, colon);
@@ -27,10 +27,11 @@ std::optional<HostPort> parse_address(std::string_view text) {
     host = host.substr(1, host.size() - 2);
   }
   const auto port = parse_number(text.substr(colon + 1), 0, 65535);
-  if (host.empty() || !port) {
+  if (!port) {
     return std::nullopt;
   }
-  return HostPort{std::string(host), static_cast<int32_t>(*port)};
+  // Java resolves an empty host name to this machine.
+  return HostPort{std::string(host.empty() ? "localhost" : host), static_cast<int32_t>(*port)};
 }
 
 void warn_about_encoding(const std::string& path, const UserText& file) {

@@ -52,6 +52,9 @@ TEST(Addresses, NeedAPort) {
   EXPECT_EQ(parse_bootstrap("127.0.0.1").error().message,
             "Invalid url in bootstrap.servers: 127.0.0.1");
   EXPECT_FALSE(parse_bootstrap("a:x"));
+  EXPECT_EQ(parse_bootstrap(":1,PLAINTEXT://:2"),
+            (std::vector<HostPort>{{"localhost", 1}, {"localhost", 2}}));
+  EXPECT_FALSE(parse_bootstrap(":"));
   EXPECT_FALSE(parse_bootstrap(""));
 }
 
