@@ -32,6 +32,7 @@ constexpr auto zookeeper_scripts = std::to_array<Absent>({
 });
 
 constexpr auto not_built = std::to_array<Absent>({
+    {"connect-internal-topics", "the creation of Kafka Connect's topics ahead of its start"},
     {"connect-mirror-maker", "MirrorMaker"},
     {"connect-plugin-path", "the list of Kafka Connect's plugins"},
     {"kafka-client-metrics", "client metrics subscriptions"},

@@ -1,4 +1,6 @@
 // kafka-broker-api-versions.sh: which requests each broker takes, in which versions.
+#include "broker/tools/cluster/api_versions.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -18,7 +20,7 @@ std::string range_text(VersionRange range) {
                                 : fmt::format("{} to {}", range.min, range.max);
 }
 
-// What a client of Kafka 4.3 knows how to send to a broker. Telemetry is among it although a
+// What a client of Kafka 4.4 knows how to send to a broker. Telemetry is among it although a
 // broker offers it only with a plugin.
 VersionRange client_versions(const ApiInfo& api) {
   const bool telemetry =
@@ -48,7 +50,7 @@ void print_node(const ClusterNode& node, const std::map<int16_t, VersionRange>& 
     const ApiInfo* api = find_api(key);
     lines[key] = api == nullptr ? fmt::format("UNKNOWN({}): {}", key, range_text(range))
                                 : fmt::format("{}({}): {} {}", api->name, key, range_text(range),
-                                              usable_text(range, client_versions(*api)));
+                                              usable_text(range, api->described));
   }
   for (auto line = lines.begin(); line != lines.end(); ++line) {
     fmt::print("\t{}{}\n", line->second, std::next(line) == lines.end() ? "" : ",");
@@ -56,7 +58,9 @@ void print_node(const ClusterNode& node, const std::map<int16_t, VersionRange>& 
   fmt::print(")\n");
 }
 
-ToolResult<> list_versions(AdminClient& client) {
+}  // namespace
+
+ToolResult<> list_api_versions(AdminClient& client) {
   auto nodes = TRY(client.nodes());
   for (const ClusterNode& node : nodes) {
     auto versions = client.versions_of(node.id);
@@ -70,8 +74,6 @@ ToolResult<> list_versions(AdminClient& client) {
   }
   return {};
 }
-
-}  // namespace
 
 int run_broker_api_versions(const Words& words) {
   OptionParser parser("Prints the requests and versions that each broker supports.");
@@ -89,7 +91,7 @@ int run_broker_api_versions(const Words& words) {
   if (!client) {
     return print_failure(client.error());
   }
-  const auto done = list_versions(*client);
+  const auto done = list_api_versions(*client);
   return done ? 0 : print_failure(done.error());
 }
 

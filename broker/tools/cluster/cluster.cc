@@ -4,12 +4,14 @@
 #include "broker/client/common/console.h"
 #include "broker/client/common/text.h"
 #include "broker/client/given_properties.h"
+#include "broker/tools/cluster/api_versions.h"
 #include "broker/tools/common/open_client.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/common/table.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/60_describe_cluster.h"
 #include "protocol/api/64_unregister_broker.h"
+#include "protocol/api/94_unregister_controller.h"
 
 namespace kafka {
 
@@ -32,17 +34,20 @@ CommandParser cluster_parser() {
       {.name = "--command-config", .short_name = "-c", .doc = "Properties for the connection."}};
   auto with_id = connection;
   with_id.push_back(
-      {.name = "--id", .short_name = "-i", .required = true, .doc = "The broker's id."});
+      {.name = "--id", .short_name = "-i", .required = true, .doc = "The node's id."});
   auto with_fenced = connection;
   with_fenced.push_back({.name = "--include-fenced-brokers",
                          .short_name = {},
                          .takes_value = false,
                          .doc = "Include fenced brokers."});
-  return CommandParser("kafka-cluster", "Describes and manages a cluster.", {},
-                       {{"cluster-id", "Prints the id of the cluster.", connection},
-                        {"unregister", "Unregisters a broker that will not come back.", with_id},
-                        {"list-endpoints", "Lists the nodes and their addresses.", with_fenced}},
-                       {"bootstrap"});
+  return CommandParser(
+      "kafka-cluster", "Describes and manages a cluster.", {},
+      {{"cluster-id", "Prints the id of the cluster.", connection},
+       {"unregister", "Unregisters a broker that will not come back.", with_id},
+       {"unregister-controller", "Unregisters a controller that will not come back.", with_id},
+       {"list-endpoints", "Lists the nodes and their addresses.", with_fenced},
+       {"api-versions", "Lists the requests and versions that each node supports.", connection}},
+      {"bootstrap"});
 }
 
 ToolResult<AdminClient> open_cluster_client(const ParsedCommand& command) {
@@ -77,6 +82,21 @@ ToolResult<> unregister(AdminClient& client, const ParsedCommand& command) {
   return {};
 }
 
+ToolResult<> run_unregister_controller(AdminClient& client, const ParsedCommand& command) {
+  const std::string id = command.text("--id").value_or("");
+  const auto number = parse_number(id, 0, INT32_MAX);
+  if (!number) {
+    return tool_failure(illegal_argument, fmt::format("--id: \"{}\" is not a controller's id", id));
+  }
+  const UnregisterControllerRequest request{.controller_id = static_cast<int32_t>(*number)};
+  const auto response = TRY(client.ask<UnregisterControllerResponse>(controller_node, request));
+  if (response.error_code != 0) {
+    return std::unexpected(server_error(response.error_code, response.error_message));
+  }
+  fmt::print("Controller {} is no longer registered.\n", id);
+  return {};
+}
+
 ToolResult<> list_endpoints(AdminClient& client, const ParsedCommand& command) {
   const bool controllers = command.has("--bootstrap-controller");
   DescribeClusterRequest request;
@@ -108,6 +128,12 @@ ToolResult<> list_endpoints(AdminClient& client, const ParsedCommand& command) {
 ToolResult<> run_command(AdminClient& client, const ParsedCommand& command) {
   if (command.command == "cluster-id") {
     return print_cluster_id(client);
+  }
+  if (command.command == "api-versions") {
+    return list_api_versions(client);
+  }
+  if (command.command == "unregister-controller") {
+    return run_unregister_controller(client, command);
   }
   return command.command == "unregister" ? unregister(client, command)
                                          : list_endpoints(client, command);

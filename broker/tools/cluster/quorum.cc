@@ -63,7 +63,11 @@ CommandParser quorum_parser() {
           .short_name = "-d",
           .required = true,
           .doc = "The id of its metadata directory."},
-         dry_run}}},
+         dry_run,
+         {.name = "--unregister",
+          .short_name = {},
+          .takes_value = false,
+          .doc = "Also remove its registration."}}}},
       {"bootstrap"});
 }
 
@@ -74,7 +78,7 @@ ToolResult<ClientProperties> quorum_properties(const ParsedCommand& command) {
   }
   auto read = read_client_properties(*path);
   if (!read) {
-    return tool_failure("", "Properties file " + *path + " does not exists!");
+    return tool_failure("", "Properties file " + *path + " does not exist.");
   }
   return read;
 }
@@ -267,9 +271,10 @@ ToolResult<> run_quorum_command(AdminClient& client, const ParsedCommand& comman
     return add_controller(client, properties, command.has("--dry-run"));
   }
   if (command.command == "remove-controller") {
-    return remove_controller(client, command.text("--controller-id").value_or(""),
-                             command.text("--controller-directory-id").value_or(""),
-                             command.has("--dry-run"));
+    return remove_controller(
+        client, command.text("--controller-id").value_or(""),
+        command.text("--controller-directory-id").value_or(""),
+        {.dry_run = command.has("--dry-run"), .unregister = command.has("--unregister")});
   }
   return command.has("--status") ? print_status(client)
                                  : print_replication(client, command.has("--human-readable"));

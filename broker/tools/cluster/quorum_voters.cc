@@ -9,6 +9,7 @@
 #include "broker/client/common/text.h"
 #include "protocol/api/80_add_raft_voter.h"
 #include "protocol/api/81_remove_raft_voter.h"
+#include "protocol/api/94_unregister_controller.h"
 #include "protocol/uuid.h"
 
 namespace kafka {
@@ -179,7 +180,7 @@ ToolResult<> add_controller(AdminClient& client, const ClientProperties& propert
 }
 
 ToolResult<> remove_controller(AdminClient& client, const std::string& id,
-                               const std::string& directory_id, bool dry_run) {
+                               const std::string& directory_id, const RemovalOptions& options) {
   const auto number = parse_number(id, INT32_MIN, INT32_MAX);
   if (!number) {
     return voters_failure(
@@ -197,15 +198,38 @@ ToolResult<> remove_controller(AdminClient& client, const std::string& id,
                     "characters of base64)",
                     directory_id));
   }
-  if (!dry_run) {
+  const auto with_next_step = [&](std::string_view step, const ToolError& error) {
+    return voters_failure(
+        fmt::format("Failed to {0} {1}: {2}. To unregister the controller from the cluster, run "
+                    "`kafka-cluster.sh unregister-controller --id {1}`.",
+                    step, *number, error.message));
+  };
+  if (!options.dry_run) {
     RemoveRaftVoterRequest request;
     request.cluster_id = std::nullopt;
     request.voter_id = static_cast<int32_t>(*number);
     request.voter_directory_id = *directory;
-    TRY(ask_leader<RemoveRaftVoterResponse>(client, request));
+    const auto removed = ask_leader<RemoveRaftVoterResponse>(client, request);
+    if (!removed && options.unregister &&
+        (removed.error().code == ErrorCode::UnsupportedVersion ||
+         removed.error().code == ErrorCode::VoterNotFound)) {
+      return with_next_step("remove KRaft voter", removed.error());
+    }
+    TRY(removed);
   }
   fmt::print("{} KRaft controller {} with directory id {}\n",
-             dry_run ? "DRY RUN of removing " : "Removed ", *number, directory->to_string());
+             options.dry_run ? "DRY RUN of removing" : "Removed", *number, directory->to_string());
+  if (!options.unregister) {
+    return {};
+  }
+  if (!options.dry_run) {
+    const UnregisterControllerRequest request{.controller_id = static_cast<int32_t>(*number)};
+    if (const auto done = ask_leader<UnregisterControllerResponse>(client, request); !done) {
+      return with_next_step("unregister controller", done.error());
+    }
+  }
+  fmt::print("{} KRaft controller {}\n",
+             options.dry_run ? "DRY RUN of unregistering" : "Unregistered", *number);
   return {};
 }
 

@@ -13,8 +13,14 @@ namespace kafka {
 [[nodiscard]] ToolResult<> add_controller(AdminClient& client, const ClientProperties& properties,
                                           bool dry_run);
 
+struct RemovalOptions {
+  bool dry_run = false;
+  bool unregister = false;  // Removes the controller's registration after its vote.
+};
+
 // `id` and `directory_id` as they were given.
 [[nodiscard]] ToolResult<> remove_controller(AdminClient& client, const std::string& id,
-                                             const std::string& directory_id, bool dry_run);
+                                             const std::string& directory_id,
+                                             const RemovalOptions& options);
 
 }  // namespace kafka

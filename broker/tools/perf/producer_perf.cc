@@ -51,7 +51,12 @@ CommandParser producer_perf_parser() {
        value_option("--transactional-id", "Produce in transactions, with this id."),
        value_option("--transaction-duration-ms", "Commit after this many milliseconds (3000)."),
        value_option("--warmup-records", "Leave the first records out of a second summary."),
-       value_option("--reporting-interval", "Milliseconds between two lines (5000)."), metrics},
+       value_option("--reporting-interval", "Milliseconds between two lines (5000)."),
+       value_option("--key-distribution",
+                    "none: no keys (the default); range: each key in turn; random."),
+       value_option("--record-key-range", "The keys are the numbers from 0 to one below this."),
+       value_option("--random-seed", "The seed of random keys and records (0)."),
+       metrics},
       {}, {"payload"}, 1);
 }
 
@@ -65,6 +70,9 @@ struct PerfPlan {
   std::vector<std::string> payloads;  // to choose from
   ClientProperties properties;
   std::optional<int64_t> transaction_ms;  // in transactions of this length
+  std::optional<int64_t> key_range;       // Without it, records have no key.
+  bool random_keys = false;
+  int64_t random_seed = 0;
 };
 
 // A missing file counts as an empty one, as in Apache Kafka's tool.
@@ -109,6 +117,29 @@ ToolResult<> plan_transactions(const ParsedCommand& command, PerfPlan& plan) {
   return {};
 }
 
+ToolResult<> plan_keys(const ParsedCommand& command, PerfPlan& plan) {
+  const std::string distribution = command.text("--key-distribution").value_or("none");
+  if (distribution != "none" && distribution != "range" && distribution != "random") {
+    return tool_failure(
+        usage_error,
+        fmt::format(
+            "argument --key-distribution: invalid choice: '{}' (choose from {{none,range,random}})",
+            distribution));
+  }
+  plan.key_range = TRY(perf_number(command, "--record-key-range", 1));
+  if (plan.key_range.has_value() == (distribution == "none")) {
+    return tool_failure(
+        usage_error,
+        plan.key_range
+            ? "--key-distribution must be 'range' or 'random' when --record-key-range is specified."
+            : "--record-key-range is required when --key-distribution is 'range' or 'random'.");
+  }
+  plan.random_keys = distribution == "random";
+  const auto seed = TRY(perf_number(command, "--random-seed", INT64_MIN));
+  plan.random_seed = seed.value_or(0);
+  return {};
+}
+
 ToolResult<PerfPlan> plan_of(const ParsedCommand& command) {
   const auto records = TRY(perf_number(command, "--num-records", 1));
   const auto warmup_records = TRY(perf_number(command, "--warmup-records", 0));
@@ -133,6 +164,7 @@ ToolResult<PerfPlan> plan_of(const ParsedCommand& command) {
     plan.payloads = std::move(payloads);
   }
   plan.properties.try_emplace("client.id", "perf-producer-client");
+  TRY(plan_keys(command, plan));
   TRY(plan_transactions(command, plan));
   return plan;
 }
@@ -140,7 +172,9 @@ ToolResult<PerfPlan> plan_of(const ParsedCommand& command) {
 class PerfTest {
  public:
   explicit PerfTest(const PerfPlan& plan)
-      : plan_(plan), stats_(plan.records, plan.interval_ms, steady_clock_ms()) {}
+      : plan_(plan),
+        stats_(plan.records, plan.interval_ms, steady_clock_ms()),
+        random_(static_cast<uint64_t>(plan.random_seed) + 1) {}
 
   ToolResult<> run() {
     auto config = TRY(ProducerConfig::make(plan_.properties));
@@ -178,7 +212,7 @@ class PerfTest {
         steady_state_.emplace(plan_.records - i, plan_.interval_ms, steady_clock_ms());
       }
       const int64_t now_ms = steady_clock_ms();
-      client.send({.value = payload(i)});
+      client.send({.key = key(i), .value = payload(i)});
       if (transaction_began_ms && now_ms - *transaction_began_ms >= *plan_.transaction_ms) {
         TRY(client.commit_transaction());
         transaction_began_ms.reset();
@@ -186,6 +220,14 @@ class PerfTest {
       pace.wait(i + 1);
     }
     return transaction_began_ms ? client.commit_transaction() : ToolResult<>();
+  }
+
+  std::optional<std::string> key(int64_t index) {
+    if (!plan_.key_range) {
+      return std::nullopt;
+    }
+    const int64_t drawn = plan_.random_keys ? static_cast<int64_t>(random_()) : index;
+    return std::to_string(drawn % *plan_.key_range);
   }
 
   std::string payload(int64_t index) {
@@ -222,7 +264,7 @@ class PerfTest {
   std::mutex mutex_;  // the producer's threads count
   LatencyStats stats_;
   std::optional<LatencyStats> steady_state_;  // without the warm-up
-  std::minstd_rand random_{1};                // the same records in every test
+  std::minstd_rand random_;                   // The same seed gives the same records.
 };
 
 }  // namespace
