@@ -222,7 +222,7 @@ std::vector<ConfigEntry> describe_cluster_default(const BrokerConfig& broker) {
 std::vector<ConfigEntry> describe_group(const ConfigMap& overrides, const BrokerConfig& broker) {
   std::vector<ConfigEntry> entries;
   for (const ConfigDef& def : group_configs()) {
-    if (def.internal && !overrides.contains(def.name)) {
+    if (!is_listed(def, overrides)) {
       continue;
     }
     std::optional<std::string> fallback(def.default_value);

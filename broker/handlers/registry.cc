@@ -95,7 +95,6 @@ void handle_streams_group_topology_description_update(Node& node, Request& reque
 void handle_describe_share_group_offsets(Node& node, Request& request);
 void handle_alter_share_group_offsets(Node& node, Request& request);
 void handle_delete_share_group_offsets(Node& node, Request& request);
-void handle_streams_group_topology_description_update(Node& node, Request& request);
 void handle_unregister_controller(Node& node, Request& request);
 
 namespace {

@@ -23,7 +23,7 @@ set(TOOL_SCRIPTS
     kafka-preferred-replica-election kafka-consumer-offset-checker kafka-simple-consumer-shell
     kafka-mirror-maker
     # kraftlab does not implement these tools.
-    connect-mirror-maker connect-plugin-path
+    connect-internal-topics connect-mirror-maker connect-plugin-path
     kafka-client-metrics kafka-e2e-latency
     kafka-jmx kafka-metadata-shell kafka-replica-verification
     kafka-share-consumer-perf-test

@@ -57,6 +57,8 @@ WITH_SYSTEM_LIBRARIES = f"""
 listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093,SASL_PLAINTEXT://127.0.0.1:9094
 sasl.enabled.mechanisms=OAUTHBEARER
 sasl.oauthbearer.jwks.endpoint.url=$url
+sasl.oauthbearer.allow.unverified.audience=true
+sasl.oauthbearer.allow.unverified.issuer=true
 listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config={BEARER};
 listener.name.sasl_plaintext.oauthbearer.sasl.server.callback.handler.class={VALIDATOR}
 END

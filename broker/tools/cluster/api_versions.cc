@@ -48,9 +48,11 @@ void print_node(const ClusterNode& node, const std::map<int16_t, VersionRange>& 
   }
   for (const auto& [key, range] : offered) {
     const ApiInfo* api = find_api(key);
-    lines[key] = api == nullptr ? fmt::format("UNKNOWN({}): {}", key, range_text(range))
-                                : fmt::format("{}({}): {} {}", api->name, key, range_text(range),
-                                              usable_text(range, api->described));
+    lines[key] = api == nullptr
+                     ? fmt::format("UNKNOWN({}): {}", key, range_text(range))
+                     : fmt::format("{}({}): {} {}", api->name, key, range_text(range),
+                                   usable_text(range, api->on_broker.empty() ? api->described
+                                                                             : api->on_broker));
   }
   for (auto line = lines.begin(); line != lines.end(); ++line) {
     fmt::print("\t{}{}\n", line->second, std::next(line) == lines.end() ? "" : ",");

@@ -98,9 +98,9 @@ def test_the_claims_of_a_signed_token(secured, connect, provider, changes, expec
     assert outcome(connect(secured, "SIGNED"), provider.sign(claims(**changes))) == expected
 
 
-def test_a_listener_without_an_audience_takes_only_tokens_without_one(secured, connect, provider):
+def test_a_listener_that_allows_unverified_audiences_takes_any(secured, connect, provider):
     tokens = (provider.sign(claims(aud=audience)) for audience in (None, "kafka"))
-    assert [outcome(connect(secured, "UNNAMED"), token) for token in tokens] == ["anna", INVALID]
+    assert [outcome(connect(secured, "UNNAMED"), token) for token in tokens] == ["anna", "anna"]
 
 
 SIGNATURE_CASES = [
@@ -205,6 +205,8 @@ SIGNED = "listener.name.signed.oauthbearer."
         ({SIGNED + "sasl.oauthbearer.jwks.endpoint.url": "file:/other"}, "allowed.urls=file:/other to KAFKA_OPTS"),
         ({SIGNED + "sasl.server.callback.handler.class": "my.Handler"}, "cannot load Java classes"),
         ({SIGNED + "sasl.oauthbearer.jwt.validator.class": "my.Validator"}, "cannot load Java classes"),
+        ({"listener.name.signed.sasl.oauthbearer.expected.audience": ""}, "allow.unverified.audience=true"),
+        ({"sasl.oauthbearer.expected.issuer": ""}, "allow.unverified.issuer=true"),
         ({"sasl.server.callback.handler.class": "my.Handler"}, "need the prefix listener.name.LISTENER.oauthbearer."),
         ({SIGNED + "sasl.jaas.config": f"{PLAIN};"}, "needs the login module " + BEARER.split()[0]),
         (

@@ -234,9 +234,9 @@ TEST(Message, JsonEscapesWhatItMust) {
 
 TEST(Message, AnArrayHasAtMostAMillionElements) {
   const auto with_partitions = [](size_t count) {
-    OffsetFetchRequest request;
-    request.topics.emplace().emplace_back().partition_indexes.resize(count);
-    return decode_error<OffsetFetchRequest>(*encode(request, 1), 1);
+    FetchRequest request;
+    request.forgotten_topics_data.emplace_back().partitions.resize(count);
+    return decode_error<FetchRequest>(*encode(request, 7), 7);
   };
   EXPECT_EQ(with_partitions(1'000'000), "");
   EXPECT_TRUE(with_partitions(1'000'001).contains("more than 1000000 elements"));

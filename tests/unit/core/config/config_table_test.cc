@@ -21,14 +21,14 @@ TEST(ConfigTable, EveryNameStandsOnce) {
   }
 }
 
-// Apache Kafka 4.3.0 lists 340 broker and 33 topic configurations on DescribeConfigs.
+// Apache Kafka 4.4.0 lists 350 broker and 37 topic configurations on DescribeConfigs.
 TEST(ConfigTable, ListsAsManyAsKafka) {
   auto listed = [](std::span<const ConfigDef> table) {
     return std::ranges::count(table, false, &ConfigDef::internal);
   };
-  EXPECT_EQ(listed(broker_configs()), 340);
-  EXPECT_EQ(listed(topic_configs()), 33);
-  EXPECT_EQ(listed(group_configs()), 17);
+  EXPECT_EQ(listed(broker_configs()), 350);
+  EXPECT_EQ(listed(topic_configs()), 37);
+  EXPECT_EQ(listed(group_configs()), 21);
   EXPECT_EQ(listed(client_metrics_configs()), 3);
 }
 

@@ -36,7 +36,7 @@ TEST_P(KraftQuorum, OneIsActiveAndTheOthersReplay) {
   must(quorum.create(active, "t"));
   ASSERT_TRUE(everyone_has(quorum, "t"));
   for (int id = 1; id <= 4; ++id) {
-    EXPECT_EQ(quorum.kraft(id).image().metadata_version(), 30) << id;
+    EXPECT_EQ(quorum.kraft(id).image().metadata_version(), 33) << id;
     EXPECT_NE(quorum.kraft(id).image().controller(active), nullptr) << id;
     EXPECT_EQ(quorum.kraft(id).image().voters().size(), GetParam() ? 3u : 0u) << id;
     EXPECT_EQ(quorum.seen(id).delta.created_topics.size(), 1u) << id;

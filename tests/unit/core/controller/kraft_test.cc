@@ -152,9 +152,9 @@ TEST_P(KraftTest, TheFirstRecordsOfACluster) {
   EXPECT_EQ(
       log(),
       (Lines{GetParam() ? "1: control 0 | control 3 | control 4" : "1: control 0",
-             "1: BeginTransactionRecord | FeatureLevel metadata.version=30 | FeatureLevel "
+             "1: BeginTransactionRecord | FeatureLevel metadata.version=33 | FeatureLevel "
              "eligible.leader.replicas.version=1 | FeatureLevel group.version=1 | FeatureLevel "
-             "share.version=1 | FeatureLevel streams.version=1 | FeatureLevel "
+             "share.version=2 | FeatureLevel streams.version=1 | FeatureLevel "
              "transaction.version=2 | Config 4 '' min.insync.replicas=1 | EndTransactionRecord",
              "1: RegisterController 1", "1: RegisterBroker 1 fenced",
              "1: BrokerRegistrationChange 1 unfenced | BrokerRegistrationChange 1 cordoned"}));
