@@ -170,6 +170,7 @@ template <class Request, class Response>
 void read_configs(Model& model, const Exchange& exchange, AdminChange change) {
   constexpr int8_t topic_resource = 2;
   constexpr int8_t broker_resource = 4;
+  constexpr int8_t group_resource = 32;
   const auto request = request_in<Request>(exchange);
   const auto results = response_in<Response>(exchange).value_or(Response{}).responses;
   change.api = ApiKey::AlterConfigs;
@@ -178,7 +179,9 @@ void read_configs(Model& model, const Exchange& exchange, AdminChange change) {
     change.topic = resource.resource_type == topic_resource ? resource.resource_name : "";
     change.is_broker_config = resource.resource_type == broker_resource;
     change.broker = change.is_broker_config ? resource.resource_name : "";
+    change.group = resource.resource_type == group_resource ? resource.resource_name : "";
     change.config = change.is_broker_config ? model.config_of_broker(change.broker)
+                    : !change.group.empty() ? model.config_of_group(change.group)
                     : change.topic.empty()  ? OwnSettings{}
                                             : model.config_of(change.topic);
     alter(change.config, resource);
@@ -194,6 +197,14 @@ std::map<std::string, std::string> Model::config_of_broker(std::string_view brok
                                                            uint64_t frame) const {
   const auto latest = std::ranges::find_if(changes.rbegin(), changes.rend(), [&](const auto& one) {
     return one.is_broker_config && one.broker == broker && one.took_effect() && one.frame < frame;
+  });
+  return latest != changes.rend() ? latest->config : OwnSettings{};
+}
+
+std::map<std::string, std::string> Model::config_of_group(std::string_view group,
+                                                          uint64_t frame) const {
+  const auto latest = std::ranges::find_if(changes.rbegin(), changes.rend(), [&](const auto& one) {
+    return one.group == group && one.took_effect() && one.frame < frame;
   });
   return latest != changes.rend() ? latest->config : OwnSettings{};
 }

@@ -59,7 +59,7 @@ struct TopicLookup : Fact {
 struct AdminChange : Fact {
   kafka::ApiKey api = kafka::ApiKey::CreateTopics;
   std::string topic;  // Empty if the change is not about a topic.
-  // All overridden settings of the topic or broker after this CreateTopics or AlterConfigs.
+  // All overridden settings of the topic, broker or group after this CreateTopics or AlterConfigs.
   std::map<std::string, std::string> config;
   int32_t partitions = -1;  // The partition count that CreateTopics or CreatePartitions asked for.
   int16_t replication_factor = -1;
@@ -68,6 +68,7 @@ struct AdminChange : Fact {
   std::string broker;
   // The partitions that a reassignment gives to each broker.
   std::map<int32_t, std::set<int32_t>> targets;
+  std::string group;  // The group whose configuration changes, if any.
 };
 
 // --- records.cc
@@ -205,6 +206,9 @@ struct Model : History {
   // default of all brokers.
   std::map<std::string, std::string> config_of_broker(std::string_view broker,
                                                       uint64_t frame = UINT64_MAX) const;
+  // Returns a group's own settings at that frame.
+  std::map<std::string, std::string> config_of_group(std::string_view group,
+                                                     uint64_t frame = UINT64_MAX) const;
   // Returns whether a learner's service (run_data.h) has created the topic for its own use.
   bool is_own_topic(std::string_view name) const;
 

@@ -37,10 +37,13 @@ ToolResult<kafka::AdminClient> setup_client(const std::string& bootstrap) {
 }
 
 ToolResult<> create_planned(const std::string& bootstrap, const TopicPlan& plan,
-                            bool is_compacted) {
+                            const RunData& data) {
   kafka::CreateTopicsRequest::CreatableTopic topic;
-  if (is_compacted) {
+  if (std::ranges::count(data.list(compacted_list), plan.name) > 0) {
     topic.configs.push_back({"cleanup.policy", "compact"});
+  }
+  if (std::ranges::count(data.list(dead_letter_list), plan.name) > 0) {
+    topic.configs.push_back({"errors.deadletterqueue.group.enable", "true"});
   }
   topic.name = plan.name;
   topic.num_partitions = plan.replicas.empty() ? plan.partitions : -1;
@@ -294,8 +297,7 @@ ToolResult<> start_from_earliest(const std::string& bootstrap, const std::string
 ToolResult<> set_up_run(const RunData& data, const std::string& bootstrap,
                         const std::function<void()>& after_step) {
   for (const TopicPlan& topic : data.topics) {
-    TRY(create_planned(bootstrap, topic,
-                       std::ranges::count(data.list(compacted_list), topic.name) > 0));
+    TRY(create_planned(bootstrap, topic, data));
     after_step();
     if (!topic.fill.empty()) {
       TRY(send_records(bootstrap, topic, data.list(topic.fill), "console-producer"));

@@ -16,6 +16,8 @@ namespace kraftlab {
 
 // This list of a run's data names the planned topics that have cleanup.policy=compact.
 inline constexpr const char* compacted_list = ".compacted";
+// The list of the run's topics that accept the dead letters of share groups.
+inline constexpr const char* dead_letter_list = ".dead-letter-topics";
 
 // Returns an admin client with the client id grader_client_id. `login` is the path of a file with
 // more properties, or empty.

@@ -77,7 +77,7 @@ bool is_in_scope(const AdminChange& change, const Scope& scope) {
                        change.api == kafka::ApiKey::CreatePartitions ||
                        change.api == kafka::ApiKey::AlterConfigs;
   return (sets_up && is_listed(scope.manages, change.topic)) ||
-         is_listed(scope.requests, change.api);
+         is_listed(scope.configured_groups, change.group) || is_listed(scope.requests, change.api);
 }
 
 // A Difference that points to its records. A program in a loop may write a great many wrong ones.

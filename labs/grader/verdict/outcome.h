@@ -82,6 +82,8 @@ struct Scope {
   std::vector<std::string> groups = {};
   // Other administrative requests that a program may send.
   std::vector<kafka::ApiKey> requests = {};
+  // The groups whose settings a program may change.
+  std::vector<std::string> configured_groups = {};
 };
 
 // Fails with the first change outside the scope. Every lab ends with this rule.
