@@ -5,13 +5,13 @@
 // The note they teach: notes/share_groups.md.
 #include "labs/19_queue/rules.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
+#include "labs/19_queue/dead_letters.h"
 #include "labs/19_queue/orders.h"
 #include "labs/19_queue/rejections.h"
 #include "labs/19_queue/releases.h"
+#include "labs/19_queue/setup.h"
 #include "labs/grader/model/action.h"
 #include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
@@ -26,45 +26,13 @@ namespace {
 
 using enum AcknowledgeType;
 
-constexpr const char* group_name = "checkout";
 constexpr int64_t acquired_max = 5;
-// Each crash costs a delivery, so the default of 5 would archive orders of a correct worker.
-constexpr int16_t delivery_limit = 10;
 
 constexpr Term share_consumer{
     .usual = "ShareConsumer", .franz_go = "kgo.ShareGroup", .java = "KafkaShareConsumer"};
 constexpr Term max_records{.usual = "max.poll.records",
                            .franz_go = "kgo.ShareMaxRecords",
                            .java = "max.poll.records (with share.acquire.mode=record_limit)"};
-
-RunData make_data(uint64_t seed) {
-  RunData data{.lab = "19", .seed = seed, .lab_version = 5};
-  data.lists = make_queued_orders(seed);
-  data.share_groups = {group_name};
-  data.topics = {{.name = "orders", .fill = "orders", .secret = true, .unbatched = true},
-                 {.name = "done"},
-                 {.name = "rejected"}};
-  data.faults = {"delay Produce of done at record 2 after 3000 ms",
-                 "crash reading orders writing done,rejected from record 7 of done",
-                 "reject writing done from record 7 of done" + rejection_options(),
-                 fmt::format("reject writing rejected from record {} of orders{}",
-                             data.list("orders").size() + 1, rejection_options())};
-  data.together = true;
-  for (const char* worker : {"worker-1", "worker-2", "worker-3"}) {
-    data.acts.push_back({{"GROUP", group_name}, {"CLIENT_ID", worker}});
-  }
-  data.broker = {{"group.share.record.lock.duration.ms", "2000"},
-                 {"group.share.min.record.lock.duration.ms", "2000"},
-                 {"group.share.delivery.count.limit", std::to_string(delivery_limit)},
-                 {"group.share.heartbeat.interval.ms", "200"},
-                 {"group.share.min.heartbeat.interval.ms", "200"},
-                 {"group.share.assignment.interval.ms", "0"},
-                 {"offsets.topic.num.partitions", "1"},
-                 {"share.coordinator.state.topic.num.partitions", "1"},
-                 {"share.coordinator.state.topic.replication.factor", "1"},
-                 {"share.coordinator.state.topic.min.isr", "1"}};
-  return data;
-}
 
 std::vector<Action> cue(const Model& model) {
   std::vector<Action> deeds = {action::StartProgram{2}, action::StartProgram{3}};
@@ -103,7 +71,7 @@ Finding workers_share_the_partition(const Model& model) {
   }
   const auto joins = joins_of(model);
   for (const Join& join : joins) {
-    if (join.group != group_name) {
+    if (join.group != queue_group) {
       return fail_with(
           {expected,
            msg("frame {}: {} joins the group {}", join.frame, join.client_id, shown(join.group)),
@@ -234,7 +202,7 @@ Finding judge_poison(const Model& model, const QueuedOrder* poison) {
       saw = msg("frame {}: REJECT for {}, which is not in rejected yet", reply.frame, value);
     } else if (reply.type == Accept) {
       saw = msg("frame {}: ACCEPT for {}, as if it had succeeded", reply.frame, value);
-    } else if (reply.type == Release && reply.delivery_count >= delivery_limit) {
+    } else if (reply.type == Release && reply.delivery_count >= queue_delivery_limit) {
       saw =
           msg("frame {}: {} is released at delivery {}, the limit. The broker archives it silently",
               reply.frame, value, reply.delivery_count);
@@ -331,8 +299,13 @@ Finding all_orders_are_done(const Model& model) {
                    accepted);
 }
 
+Finding broker_keeps_letters(const Model& model) {
+  return judge_queue_letters(model, poison_is_rejected(model).outcome == Outcome::Pass &&
+                                        all_orders_are_done(model).outcome == Outcome::Pass);
+}
+
 Finding nothing_else_changes(const Model& model) {
-  return check_scope(model, {.writes = {"done", "rejected"}});
+  return check_scope(model, {.writes = {"done", "rejected"}, .configured_groups = {queue_group}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -365,7 +338,7 @@ constexpr Rule lab_rules[] = {
      msgid("the poison order was not kept and then rejected"),
      msgid("A poison record fails at every delivery. At the delivery limit\n"
            "(share.delivery.count.limit) the broker archives it. REJECT archives it at\n"
-           "once. In both cases the broker copies it nowhere, so the worker must keep it\n"
+           "once. By default the broker copies it nowhere, so the worker must keep it\n"
            "for whoever repairs it."),
      poison_is_rejected},
     {"19.6", msgid("every other order is done"),
@@ -374,14 +347,20 @@ constexpr Rule lab_rules[] = {
            "still finish it, so a total can be in done twice: a share group delivers at\n"
            "least once. The broker refuses the late ACCEPT with INVALID_RECORD_STATE."),
      all_orders_are_done},
-    {"19.7", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
+    {"19.7", msgid("the broker keeps dead letters"),
+     msgid("the group's dead letters were not set up"),
+     msgid("A share group can name a dead-letter topic. The broker then writes a record\n"
+           "there for each REJECT, and for each record that reaches the delivery limit. The\n"
+           "rule reads the group's settings at the moment of each REJECT."),
+     broker_keeps_letters},
+    {"19.8", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode queue_lab() {
   return {.id = "19",
-          .make_data = make_data,
+          .make_data = make_queue_data,
           .rules = lab_rules,
           .make_files = nullptr,
           .cue = cue,

@@ -291,6 +291,12 @@ def only_configures_a_client(trial):
     trial.run()
 
 
+def configures_a_group(trial):
+    trial.run()
+    group = ["--bootstrap-server", trial.node.bootstrap, "--entity-type", "groups", "--entity-name", "forecasts"]
+    assert "share.delivery.count.limit=3" in nodes.tool("kafka-configs.sh", *group, "--describe", check=True).stdout
+
+
 def changes_the_password(trial):
     (writes if trial.example.language == "java" else only_configures_a_client)(trial)
 
@@ -335,6 +341,7 @@ CHECKS = {
     "15-step4": goes_on_without_a_response,
     "16-step3": reads_rows,
     "19-step2": only_configures_a_client,
+    "19-step4": configures_a_group,
     "20-step2": only_configures_a_client,
     "20-step5": changes_the_password,
     "21-step2": writes_with_a_header,

@@ -60,7 +60,7 @@ def yaml(_snippets, _folder):
 PYTHON_GIVEN = """
 import os, subprocess, time
 from confluent_kafka import *
-from confluent_kafka.admin import AdminClient, NewTopic
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
 
 bootstrap, given, receipts = os.environ["BOOTSTRAP"], os.environ["GIVEN"], []
 settings = {"bootstrap.servers": bootstrap}

@@ -8,7 +8,9 @@ import (
 	"log"
 	"os"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 var (
@@ -29,6 +31,25 @@ func charge(order *kgo.Record) ([]byte, error) {
 		return nil, errBankIsBusy
 	}
 	return fmt.Appendf(nil, "%s %d EUR", name, quantity*price), nil
+}
+
+// configureGroup returns when the cluster has stored the group's settings.
+func configureGroup(client *kgo.Client, group string, settings map[string]string) {
+	resource := kmsg.NewIncrementalAlterConfigsRequestResource()
+	resource.ResourceType, resource.ResourceName = kmsg.ConfigResourceTypeGroupConfig, group
+	for name, value := range settings {
+		resource.Configs = append(resource.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{
+			Name: name, Op: kmsg.IncrementalAlterConfigOpSet, Value: &value})
+	}
+	request := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	request.Resources = append(request.Resources, resource)
+	response, err := request.RequestWith(ctx, client)
+	if err == nil {
+		err = kerr.ErrorForCode(response.Resources[0].ErrorCode)
+	}
+	if err != nil {
+		log.Fatal(err)
+	}
 }
 
 // write returns when the broker has confirmed the record.

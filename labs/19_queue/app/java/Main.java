@@ -1,9 +1,13 @@
 // Lab 19. A worker of the checkout: it charges each order, and writes the total to done.
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -48,6 +52,17 @@ String charge(ConsumerRecord<String, String> order) throws BankIsBusy, NoPrice {
     throw new BankIsBusy();
   }
   return words[0] + " " + Integer.parseInt(words[1]) * Integer.parseInt(words[3]) + " EUR";
+}
+
+/** Returns when the cluster has stored the group's settings. */
+void configureGroup(String group, Map<String, String> values) throws Exception {
+  Collection<AlterConfigOp> changes = new ArrayList<>();
+  values.forEach((name, value) ->
+      changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
+  try (var admin = Admin.create(settings())) {
+    var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+    admin.incrementalAlterConfigs(Map.of(resource, changes)).all().get();
+  }
 }
 
 /** Returns when the broker has confirmed the record. */

@@ -3,6 +3,7 @@ import os
 import sys
 
 from confluent_kafka import AcknowledgeType, Producer, ShareConsumer
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, ResourceType
 
 
 class BankIsBusy(Exception):
@@ -21,6 +22,15 @@ def charge(order):
     if payment == "card" and order.delivery_count() == 1:
         raise BankIsBusy(name)
     return f"{name} {int(quantity) * int(price)} EUR"
+
+
+def configure_group(group, settings):
+    """Returns when the cluster has stored the group's settings."""
+    entries = [ConfigEntry(name, value, incremental_operation=AlterConfigOpType.SET)
+               for name, value in settings.items()]
+    resource = ConfigResource(ResourceType.GROUP, group, incremental_configs=entries)
+    admin = AdminClient({"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": os.environ["CLIENT_ID"]})
+    admin.incremental_alter_configs([resource])[resource].result(30)
 
 
 def write(topic, value):

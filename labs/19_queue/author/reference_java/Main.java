@@ -1,9 +1,13 @@
 // kafka-clients: one order at a time, and the acknowledgement comes last.
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -52,6 +56,17 @@ String charge(ConsumerRecord<String, String> order) throws BankIsBusy, NoPrice {
   return words[0] + " " + Integer.parseInt(words[1]) * Integer.parseInt(words[3]) + " EUR";
 }
 
+/** Returns when the cluster has stored the group's settings. */
+void configureGroup(String group, Map<String, String> values) throws Exception {
+  Collection<AlterConfigOp> changes = new ArrayList<>();
+  values.forEach((name, value) ->
+      changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
+  try (var admin = Admin.create(settings())) {
+    var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+    admin.incrementalAlterConfigs(Map.of(resource, changes)).all().get();
+  }
+}
+
 /** Returns when the broker has confirmed the record. */
 void write(String topic, String value) throws Exception {
   producer.send(new ProducerRecord<>(topic, value)).get();
@@ -80,6 +95,9 @@ void handle(ConsumerRecord<String, String> order) throws Exception {
 
 void main() throws Exception {
   producer.partitionsFor("done"); // looks the topic up before any lock starts
+  configureGroup(System.getenv("GROUP"), Map.of(
+      "errors.deadletterqueue.topic.name", "dlq.orders",
+      "errors.deadletterqueue.copy.record.enable", "true"));
   consumer.subscribe(List.of("orders"));
   while (true) { // the grader stops the program
     for (var order : consumer.poll(Duration.ofSeconds(1))) {
