@@ -98,7 +98,7 @@ class Reader:
         self.type(name, commands)
         after = self.topics()
         assert before <= after
-        assert {topic.split("-")[0] for topic in after - before} <= {PREFIXES.get(name, name)}
+        assert {topic.removeprefix("dlq.").split("-")[0] for topic in after - before} <= {PREFIXES.get(name, name)}
         if needs_three_nodes(name):
             status = json.loads(self.lab("cluster", "status", "--json").stdout)
             assert [node["state"] for node in status["nodes"]] == ["running"] * 3
