@@ -137,8 +137,7 @@ void GroupShard::alter_share_offsets(const AlterShareGroupOffsetsRequest& reques
   for (const auto& asked : request.topics) {
     const bool is_denied = asker.may_use && !asker.may_use(asked.topic_name);
     const TopicImage* topic = settings_.image().topic(asked.topic_name);
-    response.responses.push_back(
-        {asked.topic_name, topic != nullptr && !is_denied ? topic->id : Uuid()});
+    response.responses.push_back({asked.topic_name, topic != nullptr ? topic->id : Uuid()});
     for (const auto& [index, start_offset] : asked.partitions) {
       response.responses.back().partitions.push_back({index});
       if (is_denied) {
