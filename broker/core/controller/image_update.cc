@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "broker/base/check.h"
+#include "broker/core/controller/features.h"
 #include "broker/core/controller/find_in.h"
 #include "broker/core/controller/image.h"
 
@@ -303,6 +304,9 @@ struct ImageUpdate {
   }
 
   Result<> operator()(const FeatureLevelRecord& record) {
+    if (record.name == kraft_version_feature) {
+      return {};  // Only control records set it. Some releases wrote this record by mistake.
+    }
     if (record.feature_level == 0) {
       image.features_.erase(record.name);
     } else {

@@ -243,5 +243,10 @@ TEST_F(Image, ItsRecordsMakeItAgain) {
   EXPECT_EQ(again, image_);
 }
 
+TEST_F(Image, AFeatureRecordDoesNotSetKraftVersion) {
+  put(FeatureLevelRecord{.name = "kraft.version", .feature_level = 1});
+  EXPECT_FALSE(image_.features().contains("kraft.version"));
+}
+
 }  // namespace
 }  // namespace kafka
