@@ -9,4 +9,5 @@ root=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../..")
 rm -rf "$root/tests/golden/messages"
 java -cp "$libs/*" "$root/tests/conformance/java/GoldenBytes.java" "$libs" "$root/tests/golden/messages"
 java -cp "$libs/*" "$root/tests/conformance/java/AssignorAnswers.java" >"$root/tests/golden/groups/assignors.txt"
+java -cp "$libs/*" "$root/tests/conformance/java/DerivedState.java" >"$root/tests/golden/metadata/derived_state.txt"
 du -sh "$root/tests/golden/messages"
