@@ -5,7 +5,7 @@
 
 namespace kafka {
 
-inline constexpr std::string_view kafka_level = "4.3.0";
+inline constexpr std::string_view kafka_level = "4.4.0";
 #ifdef KRAFTLAB_VERSION
 inline constexpr std::string_view kraftlab_version = KRAFTLAB_VERSION;
 #else

@@ -100,12 +100,12 @@ SIMPLE = {
     "X.Write G.Read T.Read": "TxnOffsetCommit",
     "C.Describe": "ListPartitionReassignments DescribeUserScramCredentials DescribeQuorum",
     "C.Alter": "AlterReplicaLogDirs ElectLeaders AlterPartitionReassignments AlterUserScramCredentials "
-    "UnregisterBroker AddRaftVoter RemoveRaftVoter",
+    "UnregisterBroker UnregisterController AddRaftVoter RemoveRaftVoter",
     "C.DescribeConfigs": "DescribeClientQuotas ListConfigResources",
     "C.AlterConfigs": "AlterClientQuotas",
     "C.ClusterAction": "InitializeShareGroupState ReadShareGroupState WriteShareGroupState DeleteShareGroupState "
     "ReadShareGroupStateSummary",
-    "": "ApiVersions SaslHandshake SaslAuthenticate DescribeCluster ListGroups ListTransactions "
+    "": "SaslHandshake SaslAuthenticate DescribeCluster ListGroups ListTransactions "
     "CreateDelegationToken RenewDelegationToken ExpireDelegationToken DescribeDelegationToken",
 }
 BETWEEN_NODES = (
@@ -116,6 +116,7 @@ BETWEEN_NODES = (
 # API, needed rights, fields. "versions" limits the versions; "either" rights can each be replaced by another one.
 ON_BROKER = [
     *((api, needs, {}) for needs, apis in SIMPLE.items() for api in apis.split()),
+    ("ApiVersions", "", {"ClusterId": None, "NodeId": -1}),
     ("Produce", "T.Write", {"Acks": 1, "Records": batch(False), "TransactionalId": None}),
     ("Produce", "X.Write T.Write", {"Acks": 1, "Records": batch(True)}),
     ("Fetch", "T.Read", FETCH),

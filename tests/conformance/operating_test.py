@@ -12,9 +12,9 @@ from support.nodes import ApacheKafka, Kraftlab
 from support.traffic import QUIET, Traffic, create_topic
 
 THREE = {i: combined(Kraftlab) for i in (1, 2, 3)}
-# With these, Apache Kafka 4.3 takes the first level of 4.4.
+# With these, Apache Kafka 4.4 takes the first level of 4.5.
 NEWER = {"unstable.feature.versions.enable": "true", "unstable.api.versions.enable": "true"}
-WAY_OUT = "kafka-storage.sh format --release-version 4.3"
+WAY_OUT = "kafka-storage.sh format --release-version 4.4"
 
 
 def leader_of(node, topic):
@@ -71,11 +71,11 @@ def refusal(node):
 
 @pytest.mark.parametrize("options", [[], ["--standalone"]], ids=["static", "dynamic"])
 def test_a_folder_of_a_newer_release_is_refused_with_the_way_out(kafka_libs, tmp_path, options):
-    theirs = ApacheKafka(tmp_path, NEWER, format_options=[*options, "--release-version", "4.4-IV0"])
+    theirs = ApacheKafka(tmp_path, NEWER, format_options=[*options, "--release-version", "4.5-IV0"])
     theirs.write_properties()
     theirs.format()
     log = refusal(Kraftlab(tmp_path, format_options=options))
-    assert "metadata.version at level 31 (Kafka 4.4)" in log
+    assert "metadata.version at level 34 (Kafka 4.5 or later)" in log
     assert WAY_OUT in log
 
 
@@ -83,8 +83,8 @@ def test_a_folder_of_a_newer_release_is_refused_with_the_way_out(kafka_libs, tmp
 def test_a_node_that_joins_a_newer_cluster_ends_with_the_way_out(kafka_libs, tmp_path):
     cluster = Cluster(tmp_path, {1: controller(ApacheKafka), 2: broker(Kraftlab)})
     cluster[1].properties |= NEWER
-    cluster[1].format_options += ["--release-version", "4.4-IV0"]
+    cluster[1].format_options += ["--release-version", "4.5-IV0"]
     with cluster[1]:
         log = refusal(cluster[2])
-    assert "Kafka 4.4" in log
+    assert "Kafka 4.5" in log
     assert WAY_OUT in log

@@ -93,7 +93,7 @@ def test_each_class_has_a_script_and_each_script_has_both_names():
 @pytest.mark.parametrize(
     ("command", "said"),
     [
-        (["kafka-topics", "--version"], "4.3.0"),
+        (["kafka-topics", "--version"], "4.4.0"),
         (["kafka-server-start"], "server.properties"),
         (["zookeeper-server-start"], "zookeeper.properties"),
         (["connect-standalone"], "connect-standalone.properties"),

@@ -250,7 +250,7 @@ def test_scripts_find_their_tree(tmp_path):
                          ("./kafka-topics.sh", bin_folder), ("sh kafka-topics.sh", bin_folder),
                          ("kafka-topics.sh", "/"), ("topics", "/")]:
         ended = shell(f"{command} --version", cwd, path=f"{bin_folder}:{tmp_path}")
-        assert (ended.returncode, ended.stdout[:6]) == (0, "4.3.0 "), f"{command}: {ended.stderr}"
+        assert (ended.returncode, ended.stdout[:6]) == (0, "4.4.0 "), f"{command}: {ended.stderr}"
 
 
 def test_the_tree_has_what_kafka_has():

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # tests/golden/regenerate.sh LIBS: makes the golden messages and assignments anew with Apache Kafka's own code.
-# LIBS is a directory with the jars of Apache Kafka 4.3.0 (mvn -f tests/conformance/pom.xml
+# LIBS is a directory with the jars of Apache Kafka 4.4.0 (mvn -f tests/conformance/pom.xml
 # dependency:copy-dependencies -DoutputDirectory=LIBS). Needs a JDK, 17 or later.
 set -euo pipefail
 

@@ -96,7 +96,7 @@ def test_the_learners_shell_has_the_names_without_sh_and_is_told_the_installed_c
     (shell.home / "python3").chmod(0o755)
     said = shell("""eval "$(kraftlab env 2>/dev/null)"; kafka-topics --version
         PATH=$PWD:$PATH lab-python main.py || lab-node stop 2 || LAB_CACHE=$PWD lab-java --missing""")
-    assert said.startswith("4.3.0") and "./lab" not in said
+    assert said.startswith("4.4.0") and "./lab" not in said
     assert "kraftlab install-python" in said and "kraftlab cluster stop 2" in said
     for script in (tree / "lib/kraftlab/labs/runtime/bin").iterdir():
         assert not re.search(r"(?m)^[^#\n]*(?<!:-)\./lab ", script.read_text()), script

@@ -14,7 +14,7 @@ import pytest
 from support import nodes
 from support.diagnoses import Diagnoses
 from support.folders import BUILD
-from support.newer_kafka import NewerKafka, use_newer_client
+from support.older_kafka import CURRENT, use_java_client
 
 PRODUCE, METADATA, API_VERSIONS, UNKNOWN_API = 0, 3, 18, 999
 UNSUPPORTED_VERSION = 35
@@ -106,10 +106,10 @@ def client(request, tmp_path):
         Diagnoses(tmp_path / "recorded").current()
 
 
-@pytest.mark.parametrize("version", [5, 32767])
+@pytest.mark.parametrize("version", [6, 32767])
 def test_a_newer_api_versions_is_refused_so_that_the_client_asks_again(client, version):
     refusal = client.ask(API_VERSIONS, version, b"fields of the future")
-    assert refusal == struct.pack(">hihhh", UNSUPPORTED_VERSION, 1, API_VERSIONS, 0, 4)
+    assert refusal == struct.pack(">hihhh", UNSUPPORTED_VERSION, 1, API_VERSIONS, 0, 5)
     offered = struct.pack(">hBhhhBhhhBiB", 0, 3, METADATA, 0, 20, 0, UNKNOWN_API, 0, 1, 0, 0, 0)
     assert client.ask(API_VERSIONS, 4, offered) == struct.pack(">hBhhhBiB", 0, 2, METADATA, 0, 13, 0, 0, 0)
 
@@ -131,10 +131,11 @@ def test_a_newer_metadata_of_the_known_layout_keeps_the_client_on_the_proxy(clie
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("kafka_libs")
 def test_the_client_and_the_broker_of_kafka_4_4_work_through_the_tap(tmp_path):
     live = tmp_path / "live"
-    with NewerKafka(tmp_path / "kafka") as node, proxy_before(node.port, "--live", live) as port:
-        use_newer_client(f"127.0.0.1:{port}")
+    with nodes.ApacheKafka(tmp_path / "kafka") as node, proxy_before(node.port, "--live", live) as port:
+        use_java_client(f"127.0.0.1:{port}", CURRENT)
     recorded = {exchange["api"] for part in live.glob("*-*-*") for exchange in exchanges_in(part)}
     assert {"Produce", "Fetch", "TxnOffsetCommit", "ShareFetch", "DeleteGroups"} <= recorded
     assert Diagnoses(live).current(level="problem") == []

@@ -14,11 +14,11 @@ link_peers_to_cache() {
 
 # Sets KRAFTLAB_KAFKA_LIBS; unsets it and returns 1 if the jars cannot be fetched.
 fetch_apache_kafka() {
-  KRAFTLAB_KAFKA_LIBS=$(readlink -m "$state/peers/kafka-4.3.0")  # the class archive holds for one path
+  KRAFTLAB_KAFKA_LIBS=$(readlink -m "$state/peers/kafka-4.4.0")  # the class archive holds for one path
   export KRAFTLAB_KAFKA_LIBS
   install_jars "$root/tests/conformance/pom.xml" "$KRAFTLAB_KAFKA_LIBS" &&
     install_jars "$root/tests/zookeeper/pom.xml" "$state/peers/kafka-2.8.2" &&
-    install_jars "$root/tests/clients/pom.xml" "$state/peers/kafka-4.4.0" &&
+    install_jars "$root/tests/clients/pom.xml" "$state/peers/kafka-4.3.0" &&
     compgen -G "$KRAFTLAB_KAFKA_LIBS/*.jar" >/dev/null && return
   rm -f "$KRAFTLAB_KAFKA_LIBS/pom.xml"  # the next run fetches them again
   unset KRAFTLAB_KAFKA_LIBS

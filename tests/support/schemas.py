@@ -20,6 +20,7 @@ JARS = ["clients", "metadata", "group-coordinator", "transaction-coordinator", "
 NOT_MESSAGES = {
     "RequestHeader", "ResponseHeader",  # protocol/frame.h reads and writes them by hand
     "ControlRecordTypeSchema",  # two numbers, see protocol/control_records.h
+    "AbortedTxn",  # four numbers, an entry of the transaction index
 }
 NUMBERS = {"bool": "?", "int8": "b", "int16": "h", "int32": "i", "int64": "q", "float64": "d"}
 
@@ -28,7 +29,7 @@ NUMBERS = {"bool": "?", "int8": "b", "int16": "h", "int32": "i", "int64": "q", "
 def official_schemas(libs):
     found = {}
     for jar in JARS:
-        path = next(pathlib.Path(libs).glob(f"kafka-{jar}-4.3.0.jar"))
+        path = next(pathlib.Path(libs).glob(f"kafka-{jar}-4.4.0.jar"))
         with zipfile.ZipFile(path) as archive:
             for name in archive.namelist():
                 if re.fullmatch(r"common/(message|metadata)/\w+\.json", name):

@@ -182,6 +182,7 @@ class Producers:
     def commit_offset(self, group, topic, partition, offset, producer=None, member=None, stale=False):
         session, one = self.session, self.by_name[producer]
         sender = self.groups.identity(group, member, stale)
+        sender["GenerationIdOrMemberEpoch"] = sender.pop("GenerationId")
         committed = {
             "CommittedOffset": offset,
             "CommittedLeaderEpoch": offset % 3 - 1,
@@ -190,7 +191,7 @@ class Producers:
         topics = [{"Name": session.name(topic), "Partitions": [{"PartitionIndex": partition, **committed}]}]
         if producer is None:
             api = "OffsetCommit"
-            answer = session.ask(api, 9, GenerationIdOrMemberEpoch=sender.pop("GenerationId"), **sender, Topics=topics)
+            answer = session.ask(api, 9, **sender, Topics=topics)
         else:
             api = "TxnOffsetCommit"
             fields = {"GroupId": session.name(group), "ProducerId": one.id, "ProducerEpoch": one.epoch}

@@ -26,7 +26,7 @@ void tool_log(Severity level, std::string_view text, std::string_view logger);
 // The same without flushing stdout first: a full pipe must not stop a client's thread.
 void log_from_worker(Severity level, std::string_view text, std::string_view logger);
 
-// "4.3.0 (kraftlab VERSION)": the level of Kafka that the tools speak, then who they are.
+// "4.4.0 (kraftlab VERSION)": the level of Kafka that the tools speak, then who they are.
 std::string version_line();
 int print_version();
 

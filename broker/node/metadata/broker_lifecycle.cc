@@ -67,7 +67,7 @@ void BrokerLifecycle::on_registered(const Result<BrokerRegistrationResponse>& an
   if (error == ErrorCode::UnsupportedVersion) {
     callbacks_.fatal(
         newer_release("The controller refuses this broker with UNSUPPORTED_VERSION: "
-                      "the cluster uses features of Kafka 4.4 or later"));
+                      "the cluster uses features of Kafka 4.5 or later"));
     return;
   }
   if (error != ErrorCode::None) {

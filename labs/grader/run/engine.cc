@@ -46,7 +46,7 @@ Result<KafkaEngine> find_kafka(const fs::path& state) {
                      .proxy = fs::read_symlink("/proc/self/exe").parent_path() / "kraftlab-proxy",
                      .scratch = from_environment("KRAFTLAB_KAFKA_SCRATCH")};
   if (engine.libs.empty()) {
-    engine.libs = state / "peers/kafka-4.3.0";
+    engine.libs = state / "peers/kafka-4.4.0";
   }
   if (access(engine.proxy.c_str(), X_OK) != 0) {
     return kafka::fail(kafka::ErrorCode::InvalidConfig,

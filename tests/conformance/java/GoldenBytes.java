@@ -54,7 +54,7 @@ public class GoldenBytes {
     Map<String, StringBuilder> files = new TreeMap<>();
     for (String jar : List.of("clients", "metadata", "group-coordinator",
                               "transaction-coordinator", "share-coordinator")) {
-      for (Schema schema : schemas(Path.of(args[0], "kafka-" + jar + "-4.3.0.jar"), jar)) {
+      for (Schema schema : schemas(Path.of(args[0], "kafka-" + jar + "-4.4.0.jar"), jar)) {
         samples(schema, files.computeIfAbsent(fileOf(schema), name -> new StringBuilder()));
       }
     }
@@ -83,6 +83,7 @@ public class GoldenBytes {
         String full = classes.getOrDefault(name + "Data", classes.get(name));
         if (!json.has("fields") || full == null) continue;
         if (name.equals("ControlRecordTypeSchema")) continue;  // two numbers, no message
+        if (name.equals("AbortedTxn")) continue;  // an entry of the transaction index
         found.add(new Schema(jar, json, Class.forName(full).asSubclass(Message.class)));
       }
     }

@@ -116,9 +116,9 @@ public class JavaTools {
     public static void main(String[] none) throws Exception {
         PrintStream answers = System.out;
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        org.apache.kafka.common.utils.Exit.setExitProcedure((code, message) -> exit(code));
-        org.apache.kafka.common.utils.Exit.setHaltProcedure((code, message) -> exit(code));
-        org.apache.kafka.common.utils.Exit.setShutdownHookAdder((name, hook) -> current.hooks.add(hook));
+        org.apache.kafka.common.utils.internals.Exit.setExitProcedure((code, message) -> exit(code));
+        org.apache.kafka.common.utils.internals.Exit.setHaltProcedure((code, message) -> exit(code));
+        org.apache.kafka.common.utils.internals.Exit.setShutdownHookAdder((name, hook) -> current.hooks.add(hook));
         Runtime.getRuntime().addShutdownHook(new Thread(JavaTools::finishBeforeExit));
         System.setOut(printsTo(run -> run.out));
         System.setErr(printsTo(run -> run.err));

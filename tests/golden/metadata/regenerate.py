@@ -1,4 +1,4 @@
-"""Makes the metadata directories in this folder anew, with Apache Kafka 4.3.0.
+"""Makes the metadata directories in this folder anew, with Apache Kafka 4.3.0, as data of the previous release.
 
     KRAFTLAB_KAFKA_LIBS=LIBS PYTHONPATH=tests python3 tests/golden/metadata/regenerate.py
 

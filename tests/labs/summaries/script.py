@@ -166,7 +166,7 @@ class Script:
         offset = self.random.randint(0, len(topic.logs[at]))
         topics = [{"Name": topic.name, "Partitions": [{"PartitionIndex": at, "CommittedOffset": offset}]}]
         assert (
-            outcome(client.ask("TxnOffsetCommit", 5, **named, GroupId=group, GenerationId=-1, Topics=topics))
+            outcome(client.ask("TxnOffsetCommit", 5, **named, GroupId=group, GenerationIdOrMemberEpoch=-1, Topics=topics))
             == "succeeded"
         )
         end = end or self.random.choices(["succeeded", "aborted", "unfinished"], [3, 3, 1])[0]
