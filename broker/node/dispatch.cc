@@ -1,6 +1,6 @@
 // From a frame to a handler: the request header, the registry, the version.
 //
-// For a request that it does not offer, this broker does what Apache Kafka 4.3 does. ApiVersions in
+// For a request that it does not offer, this broker does what Apache Kafka 4.4 does. ApiVersions in
 // an unknown version gets a v0 answer with error 35 and the list of versions, so that the client
 // can choose an older one. For any other request the connection is closed, because the broker does
 // not know where the answer's error field is.

@@ -252,7 +252,7 @@ void explain_failure(const Traffic& traffic, const Failure& failure, Diagnosis& 
                kafka::name(failure.api));
   } else if (error == ErrorCode::UnsupportedVersion && !exchange.response) {
     const kafka::VersionRange versions = kafka::api_info(failure.api).described;
-    one.titled("Client {} sent version {} of {}, but Kafka 4.3 supports only {} to {}.",
+    one.titled("Client {} sent version {} of {}, but Kafka 4.4 supports only {} to {}.",
                in_backticks(failure.last().client_id), exactly(exchange.header.api_version),
                kafka::name(failure.api), exactly(versions.min), exactly(versions.max));
     one.text = "Update the library, and raise or remove any Kafka version that its settings name.";

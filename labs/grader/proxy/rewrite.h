@@ -31,7 +31,7 @@ kafka::Result<std::optional<kafka::Bytes>> rewrite_answer(kafka::ApiKey key, int
                                                           const AddressBook& told);
 
 // The response (header and body) to an ApiVersions request that is newer than kraftlab. As from a
-// broker of Kafka 4.3, it has the error UNSUPPORTED_VERSION and the versions to retry with.
+// broker of Kafka 4.4, it has the error UNSUPPORTED_VERSION and the versions to retry with.
 kafka::Bytes api_versions_refusal(int32_t correlation_id);
 
 }  // namespace kraftlab

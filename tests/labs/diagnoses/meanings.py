@@ -106,7 +106,7 @@ MEANINGS_BY_SYMPTOM = {
         "commit-rejected": "A commit failed, for example because its consumer was not a member of the group.",
         "member-fenced": "Two consumers use the same instance ID.",
         "topic-exists": "A client tried to create a topic that exists with a different number of partitions.",
-        "unsupported-version": "The client sent a version of a request that Kafka 4.3 does not support.",
+        "unsupported-version": "The client sent a version of a request that Kafka 4.4 does not support.",
         "request-rejected": "Any other request got an error that clients do not retry.",
         "persistent-error": (
             "An error that clients retry has lasted for 5 seconds, or the client gave up. After 10 seconds, this is a "
