@@ -17,7 +17,7 @@ REJECTION = (
 @pytest.mark.usefixtures("kafka_libs")
 def test_an_absent_voter_fails_the_dry_run_and_every_feature_of_the_upgrade(tmp_path, kind):
     cluster = Cluster(tmp_path, {1: combined(kind), 2: controller(kind), 3: controller(kind)})
-    upgrade = "upgrade --feature kraft.version=1 --feature share.version=1"
+    upgrade = "upgrade --feature kraft.version=1 --feature share.version=2"
 
     def features(words):
         return own_tools.run("kafka-features", "--bootstrap-server", cluster.bootstrap, *words.split())
@@ -42,4 +42,4 @@ def test_an_absent_voter_fails_the_dry_run_and_every_feature_of_the_upgrade(tmp_
         await_voters()
         assert levels() == ("0", "0")
         assert features(upgrade).code == 0
-        wait_until(lambda: levels() == ("1", "1"), "the broker knows the new levels")
+        wait_until(lambda: levels() == ("1", "2"), "the broker knows the new levels")

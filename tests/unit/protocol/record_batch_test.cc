@@ -508,6 +508,23 @@ TEST(BatchValidation, ABombIsRefusedAtTheCap) {
   }
 }
 
+TEST(BatchValidation, ADecompressedRecordHasALimit) {
+  // Attributes, both deltas, a null key, a value of 50 bytes, and no headers: 56 bytes.
+  Writer writer;
+  writer.varint(56);
+  writer.raw(Bytes{0, 0, 0, 1});
+  writer.varint(50);
+  writer.raw(Bytes(51));
+  const Bytes record = writer.take();
+  const auto outcome = [&](Codec codec, int32_t limit) {
+    return refusal(batch_of_raw(record, 1, codec),
+                   {.now_ms = now_ms, .max_decompressed_message_bytes = limit});
+  };
+  EXPECT_EQ(outcome(Codec::Gzip, 56), ErrorCode::None);
+  EXPECT_EQ(outcome(Codec::Gzip, 55), ErrorCode::InvalidRecord);
+  EXPECT_EQ(outcome(Codec::None, 55), ErrorCode::None);
+}
+
 TEST(BatchValidation, ErrorsOfSingleRecordsAreLimited) {
   BatchBuilder builder;
   for (int i = 0; i < 5000; ++i) {
