@@ -93,7 +93,7 @@ TEST_F(HostileInputTest, ApiVersionsTooNewIsAnsweredAsV0) {
   EXPECT_EQ(response->error_code, 35);
   ASSERT_EQ(response->api_keys.size(), 1u);
   EXPECT_EQ(response->api_keys[0].api_key, 18);
-  EXPECT_EQ(response->api_keys[0].max_version, 4);
+  EXPECT_EQ(response->api_keys[0].max_version, 5);
 }
 
 TEST_F(HostileInputTest, AClientNameThatIsNoneIsInvalid) {

@@ -58,7 +58,8 @@ void write_with(RecordedTraffic& recorded, ErrorCode error, int requests = 1) {
 }
 
 TEST(Diagnoses, EveryErrorThatPersistsIsNamed) {
-  for (int number = -1; number <= static_cast<int>(ErrorCode::ShareSessionLimitReached); ++number) {
+  for (int number = -1; number <= static_cast<int>(ErrorCode::ControllerIdNotRegistered);
+       ++number) {
     const auto error = static_cast<ErrorCode>(number);
     const ErrorInfo info = error_info(kafka::ApiKey::Produce, error);
     if (number != 0 && info.code != "not-authorized" && info.code != "throttled" &&
