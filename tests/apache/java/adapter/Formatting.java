@@ -6,20 +6,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import kafka.server.SharedServer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.ControlRecordUtils;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.metadata.bootstrap.BootstrapDirectory;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
+import org.apache.kafka.metadata.storage.Formatter;
+import org.apache.kafka.raft.DynamicVoters;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.MetadataVersion;
 
 /** The test has formatted a node's directories with Apache Kafka's class. kraftlab's kafka-storage.sh does it again. */
 final class Formatting {
+  private static final String FIRST_SNAPSHOT = "00000000000000000000-0000000000.checkpoint";
+
   private final SharedServer shared;
   private final BootstrapMetadata bootstrap; // It is null for a node that is no controller.
   private final Path metadataDirectory;
@@ -39,11 +43,11 @@ final class Formatting {
     var command = new ArrayList<>(List.of(NodeProcess.script("kafka-storage.sh"), "format"));
     command.addAll(List.of("-t", shared.clusterId(), "-c", properties.toString()));
     command.addAll(featureOptions());
-    command.addAll(takeQuorumOptions());
+    List<String> quorum = takeQuorumOptions();
+    command.addAll(quorum);
     var directories = shared.metaPropsEnsemble().logDirProps();
     for (String directory : directories.keySet()) {
       Files.deleteIfExists(Path.of(directory, "meta.properties"));
-      Files.deleteIfExists(Path.of(directory, "bootstrap.checkpoint"));
     }
     Process tool = Ports.start(new ProcessBuilder(command).redirectErrorStream(true));
     String output = new String(tool.getInputStream().readAllBytes());
@@ -56,7 +60,7 @@ final class Formatting {
         directory.getValue().toProperties().store(file, null);
       }
     }
-    writeScramUsers();
+    writeScramUsers(quorum);
   }
 
   /** The tests' default is an unreleased version, which kraftlab does not have. */
@@ -78,7 +82,7 @@ final class Formatting {
 
   /** The voters of a dynamic quorum are in the first snapshot, which this method removes. */
   private List<String> takeQuorumOptions() throws IOException {
-    Path snapshot = metadataLog.resolve("00000000000000000000-0000000000.checkpoint");
+    Path snapshot = metadataLog.resolve(FIRST_SNAPSHOT);
     var voters = new ArrayList<String>();
     if (Files.exists(snapshot)) {
       for (var batch : MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(snapshot))).batches()) {
@@ -103,7 +107,7 @@ final class Formatting {
   }
 
   /** Only the keys of these users are known, and the command line cannot take keys. */
-  private void writeScramUsers() throws IOException {
+  private void writeScramUsers(List<String> quorum) throws IOException {
     if (bootstrap == null
         || bootstrap.records().stream().allMatch(each -> each.message() instanceof FeatureLevelRecord)) {
       return;
@@ -117,7 +121,10 @@ final class Formatting {
         records.add(record);
       }
     }
-    new BootstrapDirectory(metadataDirectory.toString())
-        .writeBinaryFile(BootstrapMetadata.fromRecords(records, "test"));
+    Files.delete(metadataLog.resolve(FIRST_SNAPSHOT));
+    Optional<DynamicVoters> voters = quorum.stream().skip(1).findFirst().map(DynamicVoters::parse);
+    short kraftVersion = (short) (quorum.isEmpty() ? 0 : 1);
+    Formatter.writeBoostrapSnapshot(metadataDirectory.toString(), BootstrapMetadata.fromRecords(records, "test"),
+        voters, kraftVersion, shared.brokerConfig().controllerListenerNames().get(0));
   }
 }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import kafka.cluster.Partition;
-import kafka.log.LogManager;
 import kafka.server.ReplicaManager;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -17,6 +16,7 @@ import org.apache.kafka.server.HostedPartition;
 import org.apache.kafka.storage.internals.log.LogCleaner;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
+import org.apache.kafka.storage.internals.log.LogManager;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
@@ -31,8 +31,9 @@ public final class LogStandIns {
   public static LogManager logManager(Node node) {
     return StandIn.of(LogManager.class)
         .answers("getLog",
-            call -> log(replica(node, call), call.getArguments().length > 1 && call.<Boolean>getArgument(1)))
-        .answers("liveLogDirs", call -> CollectionConverters.asScala(LogDirectories.online(node)).toSeq())
+            call -> OptionConverters.toJava(
+                log(replica(node, call), call.getArguments().length > 1 && call.<Boolean>getArgument(1))))
+        .answers("liveLogDirs", call -> LogDirectories.online(node))
         .answers("isLogDirOnline", call -> LogDirectories.isOnline(node, call.getArgument(0)))
         .answers("currentDefaultConfig", call -> new LogConfig(logDefaults(node)))
         .answers("cleaner", call -> cleaner(node))

@@ -15,15 +15,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import kafka.network.ConnectionQuotas;
-import kafka.server.ClientRequestQuotaManager;
-import kafka.server.QuotaFactory.QuotaManagers;
-import kafka.server.ReplicationQuotaManager;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Quota;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.quota.ClientQuotaManager;
+import org.apache.kafka.server.quota.ClientRequestQuotaManager;
 import org.apache.kafka.server.quota.ControllerMutationQuotaManager;
+import org.apache.kafka.server.quota.QuotaFactory.QuotaManagers;
+import org.apache.kafka.server.quota.ReplicationQuotaManager;
 
 /** Stand-ins with which the tests wait until a node knows a quota. They read the node's metadata log. */
 public final class QuotaStandIns {

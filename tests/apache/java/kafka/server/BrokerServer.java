@@ -9,7 +9,6 @@ import adapter.QuotaStandIns;
 import adapter.SecurityStandIns;
 import adapter.ServerStandIns;
 import java.time.Duration;
-import kafka.log.LogManager;
 import kafka.network.SocketServer;
 import kafka.raft.KafkaRaftManager;
 import org.apache.kafka.common.metrics.Metrics;
@@ -22,7 +21,9 @@ import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.metadata.KRaftMetadataCache;
 import org.apache.kafka.security.CredentialProvider;
 import org.apache.kafka.server.BrokerLifecycleManager;
+import org.apache.kafka.server.quota.QuotaFactory;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
+import org.apache.kafka.storage.internals.log.LogManager;
 import scala.Option;
 
 /** Replaces Apache Kafka's class, which comes later on the class path. The broker is a process of kraftlab. */

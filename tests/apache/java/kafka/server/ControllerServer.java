@@ -14,6 +14,7 @@ import org.apache.kafka.metadata.KRaftMetadataCache;
 import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.security.CredentialProvider;
+import org.apache.kafka.server.quota.QuotaFactory;
 import scala.Option;
 
 /** Replaces Apache Kafka's class, which comes later on the class path. The controller is a process of kraftlab. */
