@@ -124,7 +124,8 @@ class RawProducer:
 
     def commit_offset(self, transactional_id, producer, group, topic, offset, version=5):
         topics = [{"Name": topic, "Partitions": [{"CommittedOffset": offset, "CommittedLeaderEpoch": -1}]}]
-        fields = {"TransactionalId": transactional_id, "GroupId": group, "GenerationIdOrMemberEpoch": -1, "Topics": topics}
+        fields = {"TransactionalId": transactional_id, "GroupId": group, "Topics": topics}
+        fields["GenerationIdOrMemberEpoch"] = -1
         [error] = error_codes(self.ask("TxnOffsetCommit", version, **fields, **fields_of(producer)))
         return error
 

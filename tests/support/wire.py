@@ -55,7 +55,7 @@ class Wire:
         header = struct.pack(">hhihB", key, version, len(self.asked), -1, 0)
         self.socket.sendall(struct.pack(">i", len(header) + len(body)) + header + body)
         self.asked.append((key, version))
-        return self.frame()[4 if key == 18 else 5:]  # correlation id, and an empty list of tags unless it is ApiVersions
+        return self.frame()[4 if key == 18 else 5:]  # correlation id, and empty tags except in ApiVersions
 
     def frame(self):
         return self.read(struct.unpack(">i", self.read(4))[0])

@@ -165,10 +165,8 @@ class Script:
         named |= fields_of(producer)
         offset = self.random.randint(0, len(topic.logs[at]))
         topics = [{"Name": topic.name, "Partitions": [{"PartitionIndex": at, "CommittedOffset": offset}]}]
-        assert (
-            outcome(client.ask("TxnOffsetCommit", 5, **named, GroupId=group, GenerationIdOrMemberEpoch=-1, Topics=topics))
-            == "succeeded"
-        )
+        commit = {"GroupId": group, "GenerationIdOrMemberEpoch": -1, "Topics": topics}
+        assert outcome(client.ask("TxnOffsetCommit", 5, **named, **commit)) == "succeeded"
         end = end or self.random.choices(["succeeded", "aborted", "unfinished"], [3, 3, 1])[0]
         client.log.note_batch(topic, at, count, "succeeded")
         client.log.in_transactions[end] += count
