@@ -148,7 +148,7 @@ def test_a_first_run_without_a_network_is_inconclusive(options, new_machine):
         skip_without_sandbox()
     done = run(BUILD / "kraftlab", "grade", "02", "--json", "--solution", STARTER, *options, variables=new_machine)
     trouble = json.loads(done.stdout)["trouble"]
-    assert done.returncode == 2 and "kafka-clients-4.3.0.jar" in trouble and "LAB_MAVEN_URL" in trouble
+    assert done.returncode == 2 and "kafka-clients-4.4.0.jar" in trouble and "LAB_MAVEN_URL" in trouble
 
 
 @pytest.mark.parametrize(
