@@ -8,7 +8,7 @@ import yaml
 from support.folders import BUILD, ROOT
 
 OLD = ROOT / "tests/old_files"
-IMAGE = "apache/kafka:4.3.0"
+IMAGE = "apache/kafka:4.4.0"
 TOOLS = "/opt/kafka/bin"
 BASE = """\
 services:

@@ -151,7 +151,7 @@ def test_a_compose_file_is_not_harmed(seed, tmp_path):
         data = [mount for each in brokers.values() for mount in each.get("volumes", []) if mount != "./certs:/certs:ro"]
         assert len(set(data)) == len(data), "two brokers share a volume"
         for name, broker in brokers.items():
-            assert broker["image"] == "apache/kafka:4.3.0"
+            assert broker["image"] == "apache/kafka:4.4.0"
             assert_nothing_is_dropped_silently(before[name], broker, text)
             for mount in set(broker.get("volumes", [])) - {"./certs:/certs:ro"}:
                 assert mount.split(":")[0] in new_file["volumes"].keys() - old_file["volumes"].keys()

@@ -14,7 +14,7 @@ from support.grading import kraftlab
 
 OLD = ROOT / "tests/old_files"
 FORMAT = f"format --ignore-formatted --standalone -t {nodes.CLUSTER_ID} -c"
-IMAGE = "apache/kafka:4.3.0"
+IMAGE = "apache/kafka:4.4.0"
 
 
 def modernize(state, *words, stdin=""):

@@ -25,7 +25,7 @@ namespace kraftlab {
 using kafka::Result;
 
 // kraftlab's own image takes the same variables and has the same folders.
-inline constexpr std::string_view todays_image = "apache/kafka:4.3.0";
+inline constexpr std::string_view todays_image = "apache/kafka:4.4.0";
 
 // Marks what the user must still do.
 inline constexpr std::string_view not_translated = "NOT TRANSLATED";
