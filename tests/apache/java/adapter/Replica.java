@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
-import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -61,8 +60,8 @@ record Replica(Node node, TopicPartition partition) {
   }
 
   List<ProducerState> producers() {
-    var topic = new TopicRequest().setName(partition.topic()).setPartitionIndexes(List.of(partition.partition()));
-    var request = new DescribeProducersRequest.Builder(new DescribeProducersRequestData().setTopics(List.of(topic)));
+    var request = new DescribeProducersRequest.Builder(new DescribeProducersRequestData());
+    request.addTopic(partition.topic()).setPartitionIndexes(List.of(partition.partition()));
     var response = (DescribeProducersResponse) Requests.toBroker(node, request.build());
     return response.data().topics().get(0).partitions().get(0).activeProducers();
   }
