@@ -34,8 +34,10 @@ Result<> check_dead_letter_topic(const Node& node, const std::string& name) {
     if (!config.errors_deadletterqueue_auto_create_topics_enable) {
       return refuse("does not exist. Create it with errors.deadletterqueue.group.enable=true");
     }
-  } else if (!resolve_topic_config(node.image().topic_configs(name), config)
-                  .errors_deadletterqueue_group_enable) {
+    return {};
+  }
+  const TopicConfig topic = resolve_topic_config(node.image().topic_configs(name), config);
+  if (!topic.errors_deadletterqueue_group_enable) {
     return refuse("does not accept dead letters. Set its errors.deadletterqueue.group.enable=true");
   }
   return {};

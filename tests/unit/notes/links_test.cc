@@ -154,7 +154,7 @@ TEST(Documents, EveryDifferenceHasItsReasonAndItsTest) {
   const std::regex explained(R"(.* \| [^ |][^|]* \| [^|]*\]\(\.\./\.\./tests/[^|]* \|)");
   size_t rows = 0;
   for (std::string line; std::getline(section, line);) {
-    if (line.starts_with("| ") && !line.starts_with("| ---") && !line.ends_with("| why | test |")) {
+    if (line.starts_with("| ") && !line.starts_with("| ---") && !line.ends_with("| test |")) {
       ++rows;
       EXPECT_TRUE(std::regex_match(line, explained)) << line;
     }

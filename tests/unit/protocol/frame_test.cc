@@ -124,7 +124,7 @@ TEST(Frame, ApiVersionsAnswersWithTheOldHeaderForEver) {
 
 TEST(ApiTable, KnowsWhatIsOfferedWhere) {
   EXPECT_EQ(find_api(4), nullptr);
-  EXPECT_EQ(find_api(93), nullptr);
+  EXPECT_EQ(find_api(95), nullptr);
   EXPECT_EQ(find_api(-1), nullptr);
   EXPECT_EQ(api_info(ApiKey::Produce).on_broker, (VersionRange{0, 13}));
   EXPECT_TRUE(api_info(ApiKey::Produce).on_controller.empty());

@@ -55,8 +55,8 @@ TEST(DescribeTopic, AValueInOtherUnitsHasNoSynonyms) {
 }
 
 TEST(DescribeTopic, InternalOnesAppearWhenSet) {
-  EXPECT_EQ(describe_topic({}, node_config()).size(), 33u);
-  EXPECT_EQ(describe_topic({{"internal.segment.bytes", "100"}}, node_config()).size(), 34u);
+  EXPECT_EQ(describe_topic({}, node_config()).size(), 37u);
+  EXPECT_EQ(describe_topic({{"internal.segment.bytes", "100"}}, node_config()).size(), 38u);
 }
 
 TEST(DescribeTopic, ListsAreTrimmed) {
@@ -81,7 +81,7 @@ TEST(DescribeBroker, NumbersArePrintedAsJavaPrintsThem) {
 }
 
 TEST(DescribeBroker, ListsEverythingThatKafkaLists) {
-  EXPECT_EQ(describe_broker(node_config()).size(), 340u);
+  EXPECT_EQ(describe_broker(node_config()).size(), 350u);
 }
 
 TEST(DescribeBroker, BothNamesOfTheIdAreStatic) {
@@ -150,7 +150,7 @@ TEST(DescribeClusterDefault, ListsWhatWasSet) {
 TEST(DescribeGroup, InheritsFromTheBroker) {
   ConfigMap own = {{"consumer.session.timeout.ms", "50000"}};
   std::vector<ConfigEntry> entries = describe_group(own, node_config());
-  EXPECT_EQ(entries.size(), 17u);
+  EXPECT_EQ(entries.size(), 21u);
   EXPECT_EQ(synonyms(entry(entries, "consumer.session.timeout.ms")),
             "8:consumer.session.timeout.ms=50000 5:group.consumer.session.timeout.ms=45000");
   EXPECT_EQ(synonyms(entry(entries, "share.isolation.level")),

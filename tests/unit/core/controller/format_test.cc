@@ -51,7 +51,8 @@ class Format : public ::testing::Test {
 TEST_F(Format, StaticVotersNeedTwoFiles) {
   const auto report = must(format(options(), static_));
   EXPECT_EQ(files_.paths_under("/data"),
-            (Lines{std::string("/data") + first_checkpoint, "/data/meta.properties"}));
+            (Lines{"/data/__cluster_metadata-0", std::string("/data") + first_checkpoint,
+                   "/data/meta.properties"}));
   EXPECT_EQ(bootstrap().front(), "FeatureLevel metadata.version=33");
   EXPECT_EQ(report.lines.back(),
             "Formatting metadata directory /data with metadata.version 4.4-IV2.");

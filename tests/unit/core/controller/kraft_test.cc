@@ -351,7 +351,7 @@ TEST_P(KraftTest, AClusterOfALaterVersionIsRefused) {
   start();
   FeatureLevelRecord later;
   later.name = "metadata.version";
-  later.feature_level = 31;
+  later.feature_level = metadata_version::latest + 1;
   must(kraft_->commit({later}, now_ms_));
   flush();
   kraft_.reset();

@@ -553,6 +553,7 @@ TEST_F(VerificationTest, ALateBatchOfAFencedProducerLeavesItsSuccessorsQuestionO
 }
 
 TEST_F(VerificationTest, TheBatchWithTheLowestSequenceComesFirst) {
+  write(bob);  // An empty log would accept only sequence 0.
   const uint64_t id = begin(5);
   EXPECT_EQ(begin(3), id);
   EXPECT_EQ(write_verified(id, 5), ErrorCode::OutOfOrderSequenceNumber);
