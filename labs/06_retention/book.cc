@@ -7,6 +7,7 @@
 #include "labs/grader/language/client.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/ending.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -126,8 +127,11 @@ Finding check(const Model& model) {
       finding.advice = msg("send one record for each customer");
     } else if (model.sent("book").empty()) {
       finding.advice =
-          msg("the program fetched addresses, but sent no entry. Does each record that it reads "
-              "set or remove its customer's entry in the book?");
+          has_exited_with_error(model)
+              ? msg("the program failed before it sent the book. If it stopped at a gap in the "
+                    "offsets: a gap is not a loss, so read on to the end")
+              : msg("the program fetched addresses, but sent no entry. Does each record that it "
+                    "reads set or remove its customer's entry in the book?");
     } else {
       finding.advice =
           msg("read addresses to its end; a gap in the offsets is not a loss. Then send each "
