@@ -68,7 +68,7 @@ def test_a_trial_gets_the_input_of_all_stages_without_a_handover(tmp_path):
         program / "main.py", "    count(order)\n", '    count(order)\n    print("counted by", os.environ["INSTANCE"])\n'
     )
     done = kraftlab(tmp_path, "try", "31", "--solution", program)
-    assert (done.stdout + done.stderr).count("counted by 1") == 24, done
+    assert (done.stdout + done.stderr).count("counted by 1") == 25, done
 
 
 def test_an_instance_with_only_partitions_of_the_table_is_told_to_read_it_outside_the_group(tmp_path):
@@ -76,7 +76,7 @@ def test_an_instance_with_only_partitions_of_the_table_is_told_to_read_it_outsid
     stored = Path(__file__).with_name("one_topic_for_each_instance.xz")
     (tmp_path / "evidence").write_bytes(lzma.decompress(stored.read_bytes()))
     said = " ".join(kraftlab(tmp_path, "replay", tmp_path / "evidence").stdout.split())
-    assert "INCONCLUSIVE" in said and "gave instance 1 only partitions of the table customers" in said, said
+    assert "INCONCLUSIVE" in said and "gave instance 2 only partitions of the table customers" in said, said
     assert "a problem in the grader" not in said
 
 

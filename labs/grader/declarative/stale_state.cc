@@ -1,6 +1,8 @@
 #include "labs/grader/declarative/stale_state.h"
 
 #include <algorithm>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "labs/grader/declarative/schedule.h"
@@ -64,9 +66,13 @@ bool diagnose_table(const Task& task, const Model& model, const Record& wrong, F
           "that key",
           finding.saw, row->offset, row->partition, row->topic);
   finding.advice =
-      msg("at each start, read all partitions of {} from the beginning to their end "
-          "offsets, and only then handle input. An empty poll is not the end",
-          row->topic);
+      std::ranges::contains(model.fetches_from(row->topic), row->partition, &Fetch::partition)
+          ? msg("at each start, read all partitions of {} from the beginning to their end "
+                "offsets, and only then handle input. An empty poll is not the end",
+                row->topic)
+          : msg("the program never read that partition. At each start, load all partitions of {} "
+                "before you handle input",
+                row->topic);
   return true;
 }
 
@@ -131,8 +137,8 @@ bool diagnose_restore(const Model& model, const Record& wrong, Finding& finding)
   if (late == nullptr || !had_received(model, wrong, *late)) {
     finding.headline = msg("the program read its state, but did not continue from it");
     finding.advice =
-        msg("instance {} had received the previous value of this key, {}. Check that "
-            "your restore keeps it",
+        msg("instance {} had received the previous value of this key, {}. In your "
+            "restore, a key's later value replaces the earlier one",
             wrong.program, shown(previous->value.value_or("")));
     return true;
   }
@@ -160,15 +166,19 @@ bool diagnose_stale_state(const Task& task, const Model& model, const ExpectedTo
       wanted.records[missing->index].value == wrong.value) {
     return false;
   }
+  const std::string right = shown(wanted.records[missing->index].value.value_or(""));
+  Finding stale = finding;
+  stale.expected = msg("{} with the key {}", right, shown(*wrong.key));
+  // The result of a step that the learner has not tried yet leaves out what was expected.
+  stale.saw = msg("frame {}: {} got {} with the key {}, instead of {}", wrong.frame, wrong.topic,
+                  shown(wrong.value.value_or("")), shown(*wrong.key), right);
+  stale.is_diagnosed = true;
   const bool needs_table = stage.faults.contains("slow-table");
-  if (!(needs_table && diagnose_table(task, model, wrong, finding)) &&
-      !diagnose_restore(model, wrong, finding)) {
+  if (!(needs_table && diagnose_table(task, model, wrong, stale)) &&
+      !diagnose_restore(model, wrong, stale)) {
     return false;
   }
-  finding.expected =
-      msg("{} with the key {}", shown(wanted.records[missing->index].value.value_or("")),
-          shown(*wrong.key));
-  finding.is_diagnosed = true;
+  finding = std::move(stale);
   return true;
 }
 

@@ -209,8 +209,10 @@ std::vector<StuckStart> stuck_starts(const Model& model) {
 Message obstacle_of_last_start(const Model& model) {
   const std::vector<StuckStart> stuck = stuck_starts(model);
   if (const auto repeated = stuck.empty() ? std::nullopt : repeated_error_in(model)) {
-    return msg("the program kept running, but {}. notes/manual/diagnoses.md explains that error",
-               repeated->line());
+    return msg(
+        "the program kept running, but a request failed: {}. "
+        "notes/manual/diagnoses.md explains that error",
+        repeated->line());
   }
   for (const StuckStart& start : stuck) {
     if (Message obstacle = start.obstacle(); !obstacle.empty()) {
