@@ -42,7 +42,7 @@ Finding waited_for_answer(const std::vector<BankOrder>& orders, const BankCall& 
                           const BankCall& next, Failure failure) {
   failure.saw = msg(
       "frame {}: the bank answered {} after {} s. Meanwhile, {} orders of other customers got no "
-      "call. Their first call followed that answer, in frame {}",
+      "call. Their first call followed that answer (frame {})",
       held.answer->frame, shown(held.charge->value.value_or("")),
       (held.answer->arrived_us - held.charge->arrived_us) / 1'000'000,
       kill_round.end - kill_round.first_later(), next.charge->frame);
@@ -148,7 +148,7 @@ Finding others_pass_the_held_call(const Model& model) {
     return waited_for_answer(orders, *held, *next, std::move(failure));
   }
   failure.saw =
-      msg("frame {}: the bank answered the held call. It had answered {} in frame {}, but that "
+      msg("frame {}: the bank answered the held call. It had answered {} (frame {}), but that "
           "receipt was still not in paid",
           held->answer->frame, shown(next->charge->value.value_or("")), next->answer->frame);
   failure.advice =

@@ -32,6 +32,13 @@ const Fetch* fetch_after_kill(const Model& model) {
   return found != model.fetches.end() ? &*found : nullptr;
 }
 
+// Whether the commit covers all orders that the broker had delivered by then.
+bool covers_all_fetched(const Model& model, const Commit& commit) {
+  return std::ranges::none_of(model.fetches_from("orders"), [&](const Fetch& fetch) {
+    return fetch.answered_us < commit.arrived_us && fetch.delivered(commit.offset);
+  });
+}
+
 // Fails the first commit that passes an order which the bank had not answered.
 std::optional<Finding> commit_past_open_order(const Model& model, const Message& expected) {
   const std::vector<BankOrder> orders = bank_orders(model);
@@ -56,8 +63,12 @@ std::optional<Finding> commit_past_open_order(const Model& model, const Message&
     }
     failure.advice =
         msg("a commit covers every earlier offset. Commit only the paid orders before the first "
-            "unpaid one. An automatic commit, or one without an offset, covers all that you have "
-            "polled");
+            "unpaid one");
+    if (covers_all_fetched(model, commit)) {
+      failure.advice =
+          msg("{}. An automatic commit, or one without an offset, covers all that you have polled",
+              failure.advice);
+    }
     return fail_with(std::move(failure));
   }
   return std::nullopt;
@@ -94,15 +105,29 @@ bool is_called_by(const BankOrder& order, int start) {
       order.calls, [&](const BankCall& call) { return call.charge->incarnation == start; });
 }
 
+// Whether a commit stopped just before this order, although the order had its receipt by then.
+bool is_left_out_of_commit(const Model& model, const BankOrder& order) {
+  return std::ranges::any_of(model.commits_for("orders"), [&](const Commit& commit) {
+    return order.paid != nullptr && commit.incarnation == order.paid->incarnation &&
+           commit.offset == order.input->offset && commit.frame > order.paid->frame;
+  });
+}
+
 // Says why the start that got SIGTERM did not commit the order `repeated`.
-void explain_repeat(const std::vector<BankOrder>& orders, const BankOrder& repeated, int stopped,
-                    Failure& failure) {
+void explain_repeat(const Model& model, const std::vector<BankOrder>& orders,
+                    const BankOrder& repeated, int stopped, Failure& failure) {
   const auto unpaid = std::ranges::find_if(orders, [&](const BankOrder& order) {
     return order.input->offset <= repeated.input->offset &&
            (order.paid == nullptr || order.paid->incarnation > stopped);
   });
   Message cause;
-  if (unpaid == orders.end()) {
+  if (unpaid == orders.end() && is_left_out_of_commit(model, repeated)) {
+    cause = msg("That order was already paid when the program committed only up to its offset, {}",
+                repeated.input->offset);
+    failure.advice =
+        msg("an order that is paid early must stay in the list orders until it is committed. "
+            "Remove only the orders that you commit, and not all paid ones");
+  } else if (unpaid == orders.end()) {
     cause = msg("Before its exit, the program had paid that order, but had not committed it");
     failure.advice = msg("commit after the last receipt, and wait for the commit before you exit");
   } else if (is_called_by(*unpaid, stopped)) {
@@ -170,7 +195,7 @@ Finding stop_repeats_nothing(const Model& model) {
                                  again->charge->frame, value_of(order)),
                       .records = {as_found(*order.input)},
                       .is_diagnosed = true};
-      explain_repeat(orders, order, stopped, failure);
+      explain_repeat(model, orders, order, stopped, failure);
       return fail_with(std::move(failure), true);
     }
   }
