@@ -152,7 +152,7 @@ Finding bootstrap_is_reached(const Model& model) {
     }
     firsts.push_back(requests.front());
   }
-  return pass_with(expected, msg("both programs reached it"), firsts);
+  return pass_with(expected, msg("this first connection only asks for the advertised address"), firsts);
 }
 
 Finding told_address_is_dialled(const Model& model) {
@@ -278,7 +278,7 @@ Finding orders_are_stored(const Model& model) {
           from_place<Fact>({record}, place).empty()) {
         return fail_with(
             {expected,
-             msg("frame {} has orders of {}, but another program sent them", record.frame, place),
+             msg("frame {}: another program sent orders of {}", record.frame, place),
              msg("each program sends only its own file, $LAB_DATA/$PLACE.txt"),
              {},
              {as_found(record)}},
@@ -303,7 +303,7 @@ constexpr Rule lab_rules[] = {
            "advertised.listeners. If the properties contradict each other, the broker does\n"
            "not start, and its error names them."),
      broker_starts},
-    {"03.2", msgid("both programs reach the broker"),
+    {"03.2", msgid("both programs reach their bootstrap address"),
      msgid("a program did not reach the broker"),
      msgid("A host name depends on where the program runs. `broker` exists only inside the\n"
            "container network. `localhost` is always the program's own machine: in a\n"
