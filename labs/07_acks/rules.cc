@@ -165,17 +165,20 @@ void diagnose_missing_order(const Model& model, const ExpectedRecord& missing, F
     return record.value == missing.value &&
            record.error == static_cast<int16_t>(kafka::ErrorCode::OutOfOrderSequenceNumber);
   };
-  if (has_stopped && model.client == Client::FranzGo) {
+  const bool is_franz_go = model.client == Client::FranzGo;
+  if (has_stopped && is_franz_go && !has_exited_with_error(model)) {
     finding.advice =
         msg("franz-go also fails the records that wait behind a refused batch. Flush after each "
             "batch, and continue after an error");
-  } else if (has_stopped && refused.front().producer_id >= 0) {
+  } else if (has_stopped && !is_franz_go && refused.front().producer_id >= 0) {
     finding.advice =
         msg("nothing is stored after the refused batch. An idempotent producer may stop there: in this lab only, set "
             "{}, and continue after an error",
             no_idempotence);
   } else if (has_stopped) {
-    finding.advice = msg("do not stop at the refused batch: send the other orders, too");
+    finding.advice =
+        msg("do not stop at the refused batch. If a delivery report has an error, leave that order "
+            "out of the ledger, and go on");
   } else if (std::ranges::any_of(model.sent(orders_topic), is_out_of_order)) {
     finding.advice =
         msg("the refused batch left a gap in the producer's sequence, so the next batch failed, "
@@ -261,7 +264,7 @@ Finding ledger_is_true(const Model& model) {
             : model.transactions.at(static_cast<size_t>(entry.transaction)).ended.frame;
     if (visible <= order.frame) {
       return fail_with({expected,
-                        msg("frame {}: {} is in the ledger before frame {} has stored it",
+                        msg("frame {}: {} is in the ledger before the broker has stored it (frame {})",
                             entry.frame, shown(entry.value.value_or("")), order.frame),
                         wait},
                        true);
