@@ -271,7 +271,7 @@ Finding broken_records_are_kept(const Model& model) {
 Message lag_advice(const Model& model, int64_t lag) {
   for (const Commit& commit : model.commits_for(usage_topic)) {
     if (commit.group != billing_group) {
-      return msg("frame {} commits for the group {}. Set {} to $GROUP", commit.frame,
+      return msg("frame {}: the service commits for the group {}. Set {} to $GROUP", commit.frame,
                  shown(commit.group), terms::group_id);
     }
   }
