@@ -164,7 +164,10 @@ Finding addresses_are_compacted(const Model& model) {
         true);
   }
   if (log.compacted_to == 0) {
-    return fail_with({expected, msg("when day 9 begins, no record has been compacted"),
+    // The grader's records of that morning may still cause a compaction, so the frame dates the picture.
+    return fail_with({expected,
+                      msg("{} (frame {})", msg("when day 9 begins, no record has been compacted"),
+                          days::last_morning(model)),
                       settings_advice(model, "addresses", compaction_advice(model))},
                      true);
   }

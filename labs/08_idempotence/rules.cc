@@ -233,7 +233,7 @@ Finding retries_are_recognised(const Model& model) {
   if (settled == 0) {
     return fail_with(
         {expected,
-         msg("the client went on, and neither retried the batch of frame {} nor read the log to "
+         msg("the client went on, and neither retried the batch (frame {}) nor read the log to "
              "check",
              in_doubt->frame),
          msg("this time only the answer was lost. If the request is lost, its payments are "

@@ -132,7 +132,7 @@ Finding ledger_is_not_unclean(const Model& model) {
     const bool is_default =
         own.empty() && std::ranges::any_of(model.changes, &AdminChange::is_broker_config);
     return fail_with(
-        {expected, msg("after frame {}, broker 2 leads {}", election->after_frame, ledger_topic),
+        {expected, msg("broker 2 leads {} (frame {})", ledger_topic, election->after_frame),
          is_default ? msg("your program changed the brokers' setting: {}", for_all) : loss,
          death_line(model)},
         true);
@@ -151,7 +151,7 @@ Finding clicks_go_on(const Model& model) {
   }
   if (election->leader == follower_id) {
     const Frame frame = election->after_frame;
-    return pass_with(expected, msg("after frame {}, broker 2 leads {}", frame, clicks_topic),
+    return pass_with(expected, msg("broker 2 leads {} (frame {})", clicks_topic, frame),
                      frame);
   }
   Message advice =
@@ -167,7 +167,7 @@ Finding clicks_go_on(const Model& model) {
     }
   }
   return fail_with(
-      {expected, msg("after frame {}, the leader of clicks-0 is -1 (none)", election->after_frame),
+      {expected, msg("clicks has no leader (frame {})", election->after_frame),
        advice, death_line(model)},
       true);
 }

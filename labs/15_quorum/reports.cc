@@ -67,7 +67,7 @@ Failure why_no_report(const Model& model, const Step& step, const Message& expec
     failure.saw = misspelling;
     failure.advice = msg("correct the topic's name: it is {}", events_topic);
   } else if (other != model.records.end()) {
-    failure.saw = msg("{}; frame {} sent {} to {}", failure.saw, other->frame,
+    failure.saw = msg("{}; frame {}: the runbook sent {} to {}", failure.saw, other->frame,
                       shown(other->value.value_or("")), shown(other->topic));
   } else if (step.name == step_names[two_dead]) {
     failure.advice =
@@ -86,7 +86,7 @@ Failure why_no_report(const Model& model, const Step& step, const Message& expec
 // Returns a failure unless the step has asked for the quorum, and has then sent its report.
 std::optional<Finding> unfinished_report(const Model& model, const Step& step) {
   const Message expected =
-      msg("in situation {}, the runbook asks for the quorum (DescribeQuorum), and then sends its "
+      msg("in situation {}, the runbook asks who leads (DescribeQuorum), and then sends its "
           "report to the topic events",
           step.name);
   if (!step.report) {
@@ -100,10 +100,14 @@ std::optional<Finding> unfinished_report(const Model& model, const Step& step) {
                      true);
   }
   if (lookups_in(model, step).empty()) {
-    return fail_with({expected,
-                      msg("situation {}: {}", step.name,
-                          msg("frame {}: the report is {}, but nobody had asked for the quorum",
-                              step.report->frame, shown(*step.report->value))),
+    Message saw = msg("frame {}: the report is {}, but nobody had asked who leads",
+                      step.report->frame, shown(*step.report->value));
+    const QuorumEpoch epoch = quorum_epoch_at(model, step.report->arrived_us);
+    if (step.name != step_names[two_dead] &&
+        step.report->value == step.name + " leader=" + std::to_string(epoch.leader)) {
+      saw = msg("{}. It is right only by luck", saw);
+    }
+    return fail_with({expected, msg("situation {}: {}", step.name, saw),
                       msg("in each situation, ask with {}", describe_quorum), trouble_line(model)},
                      true);
   }
@@ -150,8 +154,8 @@ std::optional<Failure> false_report(const Model& model, const Step& step, const 
       expected,
       msg("frame {}: the report is {}; {}", report.frame, shown(*report.value),
           is_down ? msg("two of three controllers are dead, and nobody leads")
-                  : msg("the quorum was led by controller {} (since frame {}, epoch {})",
-                        epoch.leader, epoch.frame, epoch.epoch)),
+                  : msg("the quorum was led by controller {} in epoch {} (frame {})", epoch.leader,
+                        epoch.epoch, epoch.frame)),
       is_down ? msg("if no answer names a leader, send exactly {}", shown(truth))
       : answers.empty()
           ? no_leader

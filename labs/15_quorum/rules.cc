@@ -122,7 +122,7 @@ Finding deciding_stops(const Model& model) {
       return fail_with(
           {msg("in each situation, the runbook tries to create the topic $TOPIC"),
            first != model.changes.end() && first->arrived_us < step.began_us
-               ? msg("situation {}: frame {} asked to create {} before this situation", step.name,
+               ? msg("situation {}: frame {}: the runbook asked to create {} before this situation", step.name,
                      first->frame, step.topic)
                : msg("situation {}: no request before the report tries to create {}", step.name,
                      step.topic),

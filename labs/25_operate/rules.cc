@@ -166,9 +166,10 @@ Finding moves_are_throttled(const Model& model) {
     if (move.frame < copied && (!rate || *rate > limit)) {
       return fail_with(
           {.expected = expected,
-           .saw = rate
-                      ? msg("frame {} moves {} at {} bytes a second", move.frame, move.topic, *rate)
-                      : msg("frame {} moves {} without a throttle", move.frame, move.topic),
+           .saw = rate ? msg("frame {}: the reassignment moves {} at {} bytes a second", move.frame,
+                             move.topic, *rate)
+                       : msg("frame {}: the reassignment moves {} without a throttle", move.frame,
+                             move.topic),
            .advice = msg("the copy competes with the customers for the network. Give --execute the "
                          "option --throttle $THROTTLE")},
           is_recorded_by_all(model, move.arrived_us));
@@ -176,11 +177,12 @@ Finding moves_are_throttled(const Model& model) {
     for (const AdminChange& change : model.changes) {
       if (change.frame > move.frame && change.frame < copied &&
           rate_at(model, move.topic, change.frame + 1).value_or(INT_MAX) > limit) {
-        return fail_with({.expected = expected,
-                          .saw = msg("frame {} lifts the throttle before the copy of {} is done",
-                                     change.frame, move.topic),
-                          .advice = msg("leave that to --verify, which waits for the copy")},
-                         is_recorded_by_all(model, change.arrived_us));
+        return fail_with(
+            {.expected = expected,
+             .saw = msg("frame {}: the program lifts the throttle before the copy of {} is done",
+                        change.frame, move.topic),
+             .advice = msg("leave that to --verify, which waits for the copy")},
+            is_recorded_by_all(model, change.arrived_us));
       }
     }
     moves.push_back(move);
@@ -210,7 +212,7 @@ Finding old_broker_retires(const Model& model) {
       const bool is_moving = wrong->replicas.size() > replica_count;
       return fail_with(
           {.expected = expected,
-           .saw = msg("broker {} stops after frame {}, and {} has the replicas {}", old,
+           .saw = msg("broker {} stops (frame {}), and {} has the replicas {}", old,
                       Frame{last->deed.after_frame}, wrong->partition, listed(wrong->replicas)),
            .advice = is_moving
                          ? advice_for_unfinished_move(model, last->deed)
@@ -233,14 +235,13 @@ Finding brokers_restart_in_turn(const Model& model) {
   for (const Step& step : steps) {
     if (const auto behind = std::ranges::find_if(step.before, is_behind);
         behind != step.before.end()) {
-      return fail_with(
-          {.expected = expected,
-           .saw = msg("broker {} stops after frame {}, when {} has the replicas {}, and "
-                      "only {} in sync",
-                      step.broker, Frame{step.deed.after_frame}, behind->partition,
-                      listed(behind->replicas), listed(behind->in_sync)),
-           .advice = advice_for_early_stop(model, previous->deed, step.deed)},
-          true);
+      return fail_with({.expected = expected,
+                        .saw = msg("broker {} stops (frame {}) when {} has the replicas {}, and "
+                                   "only {} in sync",
+                                   step.broker, Frame{step.deed.after_frame}, behind->partition,
+                                   listed(behind->replicas), listed(behind->in_sync)),
+                        .advice = advice_for_early_stop(model, previous->deed, step.deed)},
+                       true);
     }
     previous = &step;
     if (step.is_stop) {
@@ -323,7 +324,7 @@ Finding nothing_else_changes(const Model& model) {
     if (change.took_effect() && other != change.config.end()) {
       return fail_with(
           {.expected = msg("the program changes only what the task names"),
-           .saw = msg("frame {} sets {}", change.frame, shown(other->first)),
+           .saw = msg("frame {}: the program sets {}", change.frame, shown(other->first)),
            .advice = msg("the task does not call for this change: remove it from your program")},
           // The failure is final only at the end, so that the customers' orders can show what the
           // change costs.
