@@ -8,6 +8,7 @@
 #include "labs/cli/command_kit.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/local/os/installation.h"
+#include "labs/local/os/places.h"
 #include "labs/local/os/text_columns.h"
 #include "labs/local/os/words.h"
 #include "labs/testing/fault_runner.h"
@@ -61,7 +62,10 @@ std::string finding_text(const FaultResult& run) {
   }
   text += labeled_line("  again", run.repeat) + labeled_line("  output", run.output);
   if (!run.recording.empty()) {
-    text += labeled_line("  see it", adapted("./lab console {}", shell_line({run.recording})));
+    // A search runs in the folder of the user's test, which has no ./lab.
+    const std::string lab =
+        installation() ? installation()->command : shell_line({Places().root / "lab"});
+    text += labeled_line("  see it", lab + " console " + shell_line({run.recording}));
   }
   return text;
 }

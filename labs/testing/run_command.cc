@@ -131,9 +131,9 @@ Result<> keep_recording(const Places& places, TestCluster& cluster, fs::path fil
   fs::create_directories(file.parent_path(), error);
   const std::string recording = TRY(cluster.answer("recording"));
   TRY(write_private_file(file, recording));
-  fmt::print(stderr, "{}",
-             adapted("To see what the broker saw: ./lab console \"{}\"\n",
-                     in_double_quotes(fs::absolute(file).string())));
+  fmt::print(stderr, "To see what the broker saw: {} console \"{}\"\n",
+             installation() ? installation()->command : shell_line({places.root / "lab"}),
+             in_double_quotes(fs::absolute(file).string()));
   return {};
 }
 

@@ -72,6 +72,11 @@ const stages = () => [
     ),
     paragraph(
       t(
+        'The `BROKEN` entries that say "an order has no total" show this second bug, too. In those runs, the service stopped after such a commit, and the slow order was lost.',
+      ),
+    ),
+    paragraph(
+      t(
         'Then open `totals.py`. The comments `Bug 1` and `Bug 2` mark the two places. You need not fix them, but if you do, search again.',
       ),
     ),
@@ -117,7 +122,7 @@ export default class FaultSearchPlace {
         { class: 'lead' },
         withCode(
           t(
-            'The sample service `totals.py` keeps a running total for each customer. Its test passes, but it has two bugs that do harm only when something goes wrong. A fault search makes things go wrong on purpose.',
+            'The sample service `totals.py` keeps a running total for each customer. It is in Python, whichever language you use for the labs. Its test passes, but it has two bugs that do harm only when something goes wrong. A fault search makes things go wrong on purpose.',
           ),
         ),
       ),
