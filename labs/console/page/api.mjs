@@ -19,6 +19,9 @@ if (address.searchParams.has('token')) {
 
 const storedToken = () => /^\w+$/.exec(localStorage.getItem('token') ?? '')?.[0];
 
+export const retry_ms = 1000;
+const disconnected = () => new ApiError('The console is not responding', undefined, 0);
+
 // The response, once it begins to come.
 async function ask(path, options) {
   let response;
@@ -27,7 +30,7 @@ async function ask(path, options) {
     response = await fetch(path, { ...options,
                                    headers: { ...options.headers, ...token && { Authorization: `Bearer ${token}` } } });
   } catch {
-    throw new ApiError('The console is not responding', undefined, 0);
+    throw disconnected();
   }
   if (response.ok) return response;
   const isJson = response.headers.get('Content-Type')?.startsWith('application/json');
@@ -36,7 +39,9 @@ async function ask(path, options) {
                      response.status, answer.code);
 }
 
-export const json = (response) => response.json();
+// A body whose connection breaks gives a TypeError.
+export const json = (response) =>
+  response.json().catch((error) => Promise.reject(error instanceof TypeError ? disconnected() : error));
 const open = (path) => ask(path, { headers: { Accept: 'application/json' } });
 export const get = (path) => open(path).then(json);
 export const getText = (path) => ask(path, {}).then((response) => response.text());
@@ -84,7 +89,6 @@ export async function openRun(id) {
 
 // Messages from the server until stop() is called; connects again when the connection ends.
 export function listen(where, { message, state }) {
-  const retry_ms = 1000;
   let socket;
   let timer;
   const connect = () => {

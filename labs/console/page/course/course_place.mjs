@@ -1,6 +1,6 @@
 // What the pages of the course share: the reader's language, the state of grading, and staying current
 // with what happens in a terminal.
-import { get, listen } from '../api.mjs';
+import { get, listen, retry_ms } from '../api.mjs';
 import { preferredLanguage, t } from '../labels.mjs';
 import { languageMenu } from '../parts/language_menu.mjs';
 import { h } from '../view.mjs';
@@ -23,6 +23,9 @@ export class CoursePlace {
   isPlaced = false;
   isBehind = false; // Whether a run has ended since `answer` was loaded.
   asked = 0;
+  isClosed = false;
+  /** @type {ReturnType<typeof setTimeout> | undefined} The next load, after a request has lost its connection. */
+  retry;
 
   /**
    * @param {App} app
@@ -54,12 +57,33 @@ export class CoursePlace {
   close() {
     scrolled.set(this.address, scrollY);
     this.stops.forEach((stop) => stop());
+    this.isClosed = true;
+    clearTimeout(this.retry);
+  }
+
+  /**
+   * Runs a part of the page's loading. If one of its requests loses its connection, the page loads
+   * again until the console responds. The live feeds need not have noticed that loss.
+   * @param {() => Promise<void>} work
+   * @param {object} owner The error stays at the top of the page until work of the same owner succeeds.
+   */
+  attempt(work, owner) {
+    const again = () => this.load().then(() => this.advanced());
+    /** @param {{ status?: number }} error */
+    const failed = (error) => {
+      if (error.status === 0 && !this.isClosed) {
+        clearTimeout(this.retry);
+        this.retry = setTimeout(again, retry_ms);
+      }
+      throw error;
+    };
+    return this.app.try(() => work().catch(failed), owner);
   }
 
   load() {
     const turn = ++this.asked;
     const query = new URLSearchParams({ ...this.query, lang: preferredLanguage() });
-    return this.app.try(async () => {
+    return this.attempt(async () => {
       const answer = await get(`${this.source}?${query}`).catch((error) => {
         this.isMissing = error.status === 404;
         throw error;
@@ -101,8 +125,8 @@ export class CoursePlace {
 
   advanced() {}
 
-  // Handles a change of the connection. A console that has ended grades nothing, and the reload
-  // shows its absence at the top of the page.
+  // Handles a change of the connection. The state of grading is unknown until the feed sends it again.
+  // If the console has ended, the reload shows its absence at the top of the page.
   /** @param {boolean} isOpen */
   connected(isOpen) {
     if (isOpen === this.isConnected) return;

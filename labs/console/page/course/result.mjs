@@ -175,9 +175,13 @@ export class LabResult {
     const [document, versions] = await Promise.all([
       get(`${path('api', 'runs', id)}?lang=${lab.language}`),
       get(path('api', 'runs', id, 'files')),
-    ]).finally(() => {
-      this.answered = id;
+    ]).catch((error) => {
+      // A lost connection is no response, so the next update requests the run again.
+      if (error.status !== 0) this.answered = id;
+      else if (wanted === this.loading) this.loading = '';
+      throw error;
     });
+    this.answered = id;
     if (wanted !== this.loading) return;
     this.versions = versions;
     this.shown = new RunPlace(this.app, [id], { document: unpack(document) });

@@ -80,7 +80,8 @@ export default class LabPlace extends CoursePlace {
   /** @param {Lab} lab */
   async loaded(lab) {
     const [{ id: latest = '-' } = {}] = lab.runs;
-    this.cursor.follow(lab, Boolean(this.own?.running || this.own?.stopped));
+    // While the state of grading is unknown, a grade that was running may still be.
+    this.cursor.follow(lab, this.grading ? Boolean(this.own?.running || this.own?.stopped) : this.cursor.isUnjudged);
     if (this.judged && this.judged !== latest) this.cursor.show();
     this.judged = latest;
     if (lab.folder && lab.missing.length === 0 && !lab.lacks_python) this.query.equipped = '1';
@@ -240,7 +241,7 @@ export default class LabPlace extends CoursePlace {
 
   advanced() {
     const { answer: lab } = this;
-    if (lab) this.app.try(() => this.updateResult(lab), this.result);
+    if (lab) this.attempt(() => this.updateResult(lab), this.result);
   }
 
   // The state of grading, if it is about this lab.
