@@ -34,6 +34,9 @@ fs::path kept_checks_file(const Places& places, const LabFiles& lab) {
   return places.state / "checks" / (lab.id + ".json");
 }
 
+// In a check's facts, this character is before and after the number of each frame.
+constexpr std::string_view frame_mark = "\x1f";
+
 struct KeptCheck {
   CheckState state = CheckState::NotReached;
   std::string facts = {};  // The check's details, in the reader's language.
@@ -78,7 +81,9 @@ struct ShownCheck {
   std::string id;
   std::string text;
   CheckState state = CheckState::NotReached;
-  std::string detail;
+  std::vector<std::string> detail;  // Every second piece is the number of a frame.
+
+  [[nodiscard]] std::string plain_detail() const { return fmt::to_string(fmt::join(detail, "")); }
 };
 
 std::vector<ShownCheck> shown_checks(const Places& places, const LabFiles& lab,
@@ -101,7 +106,7 @@ std::vector<ShownCheck> shown_checks(const Places& places, const LabFiles& lab,
       checks.push_back({.id = id,
                         .text = words(sentence_of_check(lab.id, id).value_or(id)),
                         .state = kept.of(id).state,
-                        .detail = kept.of(id).facts});
+                        .detail = split_at(frame_mark.front(), kept.of(id).facts)});
     }
   }
   return checks;
@@ -114,7 +119,8 @@ void print_check(const ShownCheck& check, size_t indent) {
   } else if (check.state == CheckState::NotMet) {
     look = {"✕", "31"};
   }
-  const std::string text = check.text + (check.detail.empty() ? "" : ": ") + check.detail;
+  const std::string detail = check.plain_detail();
+  const std::string text = check.text + (detail.empty() ? "" : ": ") + detail;
   fmt::print("{:{}}{} {}\n", "", indent, styled(look.second, look.first),
              folded(text, columns_of_output(), indent + 2));
 }
@@ -215,7 +221,7 @@ bool keep_checks(const Places& places, const LabFiles& lab, const Checklist& lis
     const Translation words = translation_of(reader, &lab);
     for (const auto& [id, result] : results) {
       kept[id] = name(result.state);
-      kept[fmt::format("{} {}", id, language)] = words(result.facts);
+      kept[fmt::format("{} {}", id, language)] = words(result.facts, frame_mark);
     }
   }
   const fs::path file = kept_checks_file(places, lab);
@@ -290,8 +296,12 @@ nlohmann::json checklist_json(const Places& places, const LabFiles& lab, const C
     const NumberedItem& item = list.texts[at];
     texts.push_back(item.text);
     nlohmann::json checks = nlohmann::json::array();
-    for (const auto& [id, text, state, detail] : shown_checks(places, lab, list, at)) {
-      checks.push_back({{"id", id}, {"text", text}, {"state", name(state)}, {"detail", detail}});
+    for (const ShownCheck& check : shown_checks(places, lab, list, at)) {
+      checks.push_back({{"id", check.id},
+                        {"text", check.text},
+                        {"state", name(check.state)},
+                        {"detail", check.plain_detail()},
+                        {"linked", check.detail}});
     }
     checklist.push_back({{"state", name(list.states[at])},
                          {"checks", checks},

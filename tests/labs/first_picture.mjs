@@ -17,8 +17,8 @@ globalThis.ResizeObserver = class {
 };
 
 const load = (file) => import(pathToFileURL(`${folder}/${file}`));
-const [{ Player }, { unpack }, { runPicture }] = await Promise.all(
-  ['player.mjs', 'model/unpack.mjs', 'course/run_picture.mjs'].map(load),
+const [{ Player }, { unpack }, { runPicture }, { withoutFrames }] = await Promise.all(
+  ['player.mjs', 'model/unpack.mjs', 'course/run_picture.mjs', 'course/finding_view.mjs'].map(load),
 );
 
 const isElement = (view) => Boolean(view?.tag);
@@ -66,6 +66,10 @@ for (const file of documents) {
   const finding = findings.find(({ outcome }) => outcome === 'FAIL');
   const topics = [...new Set([...player.run.last.partitions.values()].map(({ topic }) => topic))];
   const shown = { verdict, finding, topics, stray: strayValues(player.run), drawings: [] };
+  // The page shows these sentences with their frames, because it cannot leave them out.
+  shown.with_frames = findings.flatMap((each) =>
+    ['saw', 'advice'].filter((part) => each[part] && !withoutFrames(each.linked[part])).map((part) => each[part]),
+  );
   if (player.beat && !verdict.is_own_error) {
     // The first drawing tells the rows their width.
     measure(runPicture(player, finding, false));

@@ -88,6 +88,8 @@ def contradictions_of_pass(result):
 
 
 def contradictions_in(result):
+    for sentence in result["with_frames"]:
+        yield f"a frame is part of the sentence '{sentence}'"
     for value in result["stray"]:
         yield f"a log shows '{value}', which no transaction has stored"
     for drawing in result["drawings"]:
@@ -121,3 +123,10 @@ def test_a_report_just_before_the_end_is_shown_before_the_nodes_stop(tmp_path):
 def test_the_records_of_the_grader_are_named_below_a_log_of_segments(tmp_path):
     drawings = shown_for({"run": stored_runs.evidence("06", "step_4")}, tmp_path)["run"]["drawings"]
     assert any("7 in gray written by the grader" in drawing["text"] for drawing in drawings)
+
+
+def test_a_sentence_about_the_morning_is_shown_before_that_day_is_compacted(tmp_path):
+    result = shown_for({"run": stored_runs.evidence("06", "mistake_compact_only")}, tmp_path)["run"]
+    first = result["drawings"][0]
+    assert "no record has been compacted" in result["finding"]["saw"]
+    assert first["day"] == "day 9" and "addresses" in first["heading"] and "compaction" not in first["text"]

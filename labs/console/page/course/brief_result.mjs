@@ -63,7 +63,7 @@ function unfinishedView(lab, player) {
         'dl',
         { class: 'reasons' },
         fact(failed ? t('Not met') : t('Not reached'), withCode(lacking.text)),
-        fact(t('So far'), detailOf(lacking, player.run.findings)),
+        fact(t('So far'), detailOf(lacking)),
       ),
     foldedReasons(player.run.verdict.run, t('What the run shows about a later step'), player, lab),
   );
@@ -114,6 +114,9 @@ export function briefResult(place, lab) {
   const hasPicture = isReplaying || (hasRequests && kind !== 'own-error' && showsSomething(player.run));
   const hasReasons = kind === 'rule' || kind === 'next-step';
   const isExplained = hasReasons || (kind === 'finished' && isLookedAt(place, lab));
+  const predicted = lab.questions.find(
+    (asked) => kind === 'finished' && asked.kind === 'predict' && asked.step === place.cursor.current(lab),
+  );
   const lacksErrorLine = !ended?.first_error.text || ended.ending === 'did-not-compile';
   const needsOutput =
     kind === 'own-error' ? lacksErrorLine && !(ended && errorLink(place, ended)) : Boolean(own?.trial);
@@ -143,7 +146,7 @@ export function briefResult(place, lab) {
           ? failureView(place, own.trial)
           : result.undecided(own, id),
     ),
-    hasPicture && runPicture(player, isExplained ? findingOf(player) : undefined, isReplaying),
+    hasPicture && runPicture(player, isExplained ? findingOf(player) : undefined, isReplaying, predicted?.rows),
     !result.requested &&
       h(
         'div',

@@ -5,8 +5,10 @@ import { h } from '../view.mjs';
 import { folding } from './folding.mjs';
 
 const frame_sign = '\x1f';
-// In every language, a frame is cited as "frame 7: " before a clause, or as "(frame 7)" after one.
-const citation = new RegExp(`(?<=^|[;:] )[\\p{L}\\p{M}]+ ${frame_sign}: | \\([\\p{L}\\p{M}]+ ${frame_sign}\\)`, 'gu');
+// In every language, a frame is cited as "frame 7: " or "frames 7 and 9: " before a clause, or as
+// "(frame 7)" after one.
+const frames = `[\\p{L}\\p{M}]+ ${frame_sign}(?: ?[\\p{L}\\p{M}–]+ ?${frame_sign})?`;
+const citation = new RegExp(`(?<=^|[;:] )${frames}: | \\(${frames}\\)`, 'gu');
 
 /**
  * Returns the sentence without its citations of frames, or '' if a frame is part of the sentence itself.
@@ -19,14 +21,11 @@ export function withoutFrames(parts) {
 }
 
 /**
- * Returns what a run shows about a step's check. If the check is a rule, its frames are left out.
+ * Returns what the latest grade showed about a step's check, if possible without its frames.
  * @param {import('./types.mjs').Check} check
- * @param {{ rule: string, saw: string, linked: { saw: (string | number)[] } }[]} findings
  */
-export function detailOf({ id, detail }, findings) {
-  const found = findings.find(({ rule, saw }) => rule === id && saw === detail);
-  return (found && withoutFrames(found.linked.saw)) || detail;
-}
+export const detailOf = ({ detail, linked = [] }) =>
+  withoutFrames(linked.map((part, at) => (at % 2 ? Number(part) : part))) || detail;
 
 /**
  * Draws only what the grader saw, without the advice that would answer a question about it.

@@ -8,6 +8,7 @@ import {
   deathIn,
   decidingBeat,
   hasTopics,
+  predictedBeat,
   rowsOf as logRowsOf,
   subjectOf,
 } from '../model/run_logs.mjs';
@@ -134,10 +135,13 @@ const partitionOf = (start, end, cells) => ({
 });
 
 // Returns the longest replica, in which a cell is a subject if any replica has a subject at its offset.
+// Without any, the subjects are the records at which a shorter replica ends, so that its row has cells.
 /** @type {(replicas: Row[]) => Partition} */
 function layoutOf(replicas) {
   const { log, cells } = replicas.reduce((longest, row) => (row.log.end > longest.log.end ? row : longest));
   const subjects = new Set(replicas.flatMap((row) => row.cells.flatMap((cell) => (cell.isSubject ? cell.offset : []))));
+  const ends = replicas.map((row) => row.log.end).filter((end) => subjects.size === 0 && end > 0 && end < log.end);
+  ends.forEach((end) => subjects.add(end - 1).add(end));
   const marked = cells.map((cell) => ({ ...cell, isSubject: subjects.has(cell.offset) }));
   return partitionOf(log.start, log.end, marked);
 }
@@ -234,16 +238,18 @@ function momentOf(run, deciding) {
 
 /**
  * Chooses what the picture shows. Without a `cursor` of the replay, it is the moment that decided
- * the failure, or else the end of the learner's part of the run.
+ * the failure or a prediction, or else the end of the learner's part of the run.
  * @param {any} run
  * @param {Finding | undefined} finding
  * @param {any} cursor
+ * @param {string} predicted
  */
-function planOf(run, finding, cursor) {
+function planOf(run, finding, cursor, predicted) {
   const about = subjectOf(run, finding);
   const topics = topicsOf(run, finding, about);
+  const foreseen = cursor || finding ? undefined : predictedBeat(run, predicted);
   const deciding = cursor ? undefined : decidingBeat(run, finding, topics[0]);
-  const beat = cursor ?? deciding ?? { time: run.taskEnd, settled: run.taskEnd, steps: [] };
+  const beat = cursor ?? deciding ?? foreseen ?? { time: run.taskEnd, settled: run.taskEnd, steps: [] };
   /** @type {number[]} */
   const frames = beat.steps.flatMap((/** @type {{ frame?: number }} */ { frame }) => frame ?? []);
   const stored = about.records.filter(({ offset }) => offset >= 0);
@@ -252,8 +258,8 @@ function planOf(run, finding, cursor) {
   return {
     beat,
     frames: new Set(frames),
-    moment: momentOf(run, deciding),
-    parts: partsOf(run, beat.settled, subject, topics, isFocused),
+    moment: foreseen ? t('At the moment that the question is about') : momentOf(run, deciding),
+    parts: partsOf(run, beat.settled, subject, topics, isFocused || Boolean(foreseen)),
     logs: drawnRows(run, beat.settled, subject, topics, isFocused),
   };
 }
@@ -288,22 +294,26 @@ function legendView(clients) {
 
 /**
  * Draws the run. `finding` is the failure that the result states. Without one, the picture shows
- * the end of the run.
- * @type {(player: any, finding: Finding | undefined, isReplaying: boolean) => unknown}
+ * the end of the run. `predicted` has the `rows` of a prediction that is answered beside the picture.
+ * @type {(player: any, finding: Finding | undefined, isReplaying: boolean, predicted?: string) => unknown}
  */
-export function runPicture(player, finding, isReplaying) {
+export function runPicture(player, finding, isReplaying, predicted = '') {
   const { run } = player;
   const cursor = isReplaying ? player.beat : undefined;
-  const key = JSON.stringify([cursor?.settled, finding?.rule, shownLanguage()]);
+  const key = JSON.stringify([cursor?.settled, finding?.rule, predicted, shownLanguage()]);
   const known = latest.get(run);
-  const plan = known?.key === key ? known : { key, ...planOf(run, finding, cursor) };
+  const plan = known?.key === key ? known : { key, ...planOf(run, finding, cursor, predicted) };
   latest.set(run, plan);
   const { beat, frames } = plan;
-  const atBeat = Object.assign(Object.create(player), { beat, go: player.go.bind(player) });
+  // Without a finding, no sentence would explain a record that is marked as wrong.
+  const atBeat = Object.assign(Object.create(player), { beat, rule: finding?.rule, go: player.go.bind(player) });
   const until = isReplaying ? Infinity : Math.max(beat.settled, run.taskEnd);
+  // The picture of calls ends with earlier moments, so logs below it name their own moment again.
+  const first = plan.parts[0];
+  const hasEarlier = !isReplaying && plan.logs.rows.length > 0 && typeof first === 'object' && first.kind === 'calls';
   /** @type {(part: import('../model/result_parts.mjs').Part) => unknown} */
   const partView = (part) => {
-    if (part === 'logs') return logsView(plan.logs);
+    if (part === 'logs') return [hasEarlier && h('p', { class: 'moment' }, plan.moment), logsView(plan.logs)];
     if (part === 'replicas') return replicasTable(run, beat.settled);
     if (part !== 'quorum') return h('div', { lang: 'en' }, figure(part, atBeat, frames, sizeOf('state').width, until));
     return isReplaying ? quorumAtCursor(atBeat, run.stateAt(beat.settled)) : quorumAt(run, beat.settled);

@@ -149,14 +149,14 @@ function checksOf(place, lab, step) {
   const isUntried =
     state === 'todo' &&
     (step > lab.next_graded_step || Boolean(latest && lab.step_runs[latest.id]) || place.isRunUntried(lab));
-  /** @type {{ rule: string, saw: string, correction?: string, linked: { saw: (string | number)[] } }[]} */
+  /** @type {{ rule: string, correction?: string }[]} */
   const findings = place.result.playerOf(lab, place.own)?.run.findings ?? [];
   // A wrong prediction meets its check, but a tick would suggest that it was right.
   const shown = checks.filter(({ id }) => !findings.some(({ rule, correction }) => rule === id && correction));
   return checksView(
     shown.map((check) => {
-      if (check.state !== 'not-met') return check;
-      const detail = detailOf(check, findings);
+      const detail = detailOf(check);
+      if (check.state !== 'not-met') return { ...check, detail };
       if (isUntried && lab.wrong_answers.length === 0) {
         // If the result is about a later step, the check says what this step lacks.
         const isNeeded = lab.earlier_step_first && step === lab.steps_done + 1;

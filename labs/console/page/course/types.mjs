@@ -13,7 +13,8 @@
  * @typedef {{ id: string, name: string, trouble: string }} Starter
  * @typedef {{ id: string, outcome: string, headline: string, seed: number, time_ms: number }} ListedRun
  * @typedef {import('../parts/question.mjs').Question & { step: number, run: string, rows: string }} LabQuestion
- * @typedef {{ id?: string, text: string, state: 'met' | 'not-met' | 'not-reached', detail?: string }} Check
+ * @typedef {{ id?: string, text: string, state: 'met' | 'not-met' | 'not-reached', detail?: string,
+ *   linked?: string[] }} Check `linked` has the pieces of `detail`, every second of which is a frame's number.
  * @typedef {{ file: string, line: number, text?: string }} SourceLine A line with a `text` is the
  *   location of that error.
  * @typedef {Summary & Text & { folder: string | null, files: string[], starters: Starter[], starter: string,

@@ -95,11 +95,11 @@ const movesReplicas = (run) =>
   [...run.last.partitions.values()].some(({ replicas, firstReplicas }) => `${replicas}` !== `${firstReplicas}`);
 
 /**
- * Returns the drawings at one moment. `topics` is the result of topicsOf(), and `isFailure` means
- * that the picture belongs to a failure's sentence.
- * @type {(run: any, time: number, subject: Subject, topics: string[], isFailure: boolean) => Part[]}
+ * Returns the drawings at one moment. `topics` is the result of topicsOf(), and `isFocused` means
+ * that the picture belongs to a failure's sentence, or to a prediction.
+ * @type {(run: any, time: number, subject: Subject, topics: string[], isFocused: boolean) => Part[]}
  */
-export function partsOf(run, time, subject, topics, isFailure) {
+export function partsOf(run, time, subject, topics, isFocused) {
   /** @type {Figure[]} */
   const figures = run.pictures
     .filter((/** @type {Figure} */ { items }) => subject.isReplay || !items || items[0].time_us <= time)
@@ -115,5 +115,5 @@ export function partsOf(run, time, subject, topics, isFailure) {
         : ['replicas'];
   const parts = [...first, ...logs, ...figures.filter((figure) => !first.includes(figure))];
   if (run.controllers < 2) return parts;
-  return isFailure && topics.length === 0 ? ['quorum', ...parts] : [...parts, 'quorum'];
+  return isFocused && topics.length === 0 ? ['quorum', ...parts] : [...parts, 'quorum'];
 }

@@ -1,6 +1,6 @@
 // A run's logs at one moment, as rows of cells for parts/log_picture.mjs, and the moment that a result
 // shows. Pure.
-import { beatOfFrame } from './beats.mjs';
+import { beatOfFrame, filteredBeats } from './beats.mjs';
 import { isInternal } from './text.mjs';
 
 /**
@@ -84,6 +84,16 @@ function withChanges(run, beat, frame) {
 }
 
 /**
+ * In a run of several days, a sentence dates a morning by the grader's first write. Returns the beat
+ * without that write, which may still make the broker remove records.
+ * @type {(run: any, beat: any, frame: number) => any}
+ */
+function beforeMorning(run, beat, frame) {
+  const { who, time_us: sent } = run.entries.find((/** @type {any} */ entry) => entry.frame === frame) ?? {};
+  return run.clockTopic && run.cast.of(who)?.isLab ? { ...beat, settled: sent - 1 } : beat;
+}
+
+/**
  * After the last request of a cluster's run, the next beat is the grader's stop of the nodes. Returns
  * the end of the task instead of such a beat, if the deciding `request` belongs to the task.
  * @type {(run: any, request: any, beat: any) => any}
@@ -123,11 +133,24 @@ export function decidingBeat(run, finding, topic) {
   if (!first || !(isAboutQuorum || hasTopics(run.stateAt(first.settled), topic))) return undefined;
   const own = withinTask(run, request, withChanges(run, withAbort(run, first, finding.saw), frame));
   const fault = Math.max(...framesIn(finding.linked.fault));
-  if (fault < frame) return own;
+  if (fault < frame) return beforeMorning(run, own, frame);
   const hit = beatOf(fault);
   // The grader kills after the request that its fault names.
   const death = beats.slice(hit?.index, hit?.index + 3).find(deathIn);
   return [death, hit].find((beat) => beat?.index >= own.index) ?? own;
+}
+
+/**
+ * Returns the first beat by which the story has had each of a question's `rows`, in their order. Only
+ * a quorum needs it: a log still has its earlier records at the end of the run.
+ * @type {(run: any, rows: string) => any}
+ */
+export function predictedBeat(run, rows) {
+  if (!rows || run.controllers < 2) return undefined;
+  /** @type {(last: { time: number } | undefined, text: string) => { time: number } | undefined} */
+  const next = (last, text) =>
+    last && filteredBeats(run.beats(), text).find((/** @type {{ time: number }} */ { time }) => time > last.time);
+  return rows.split(',').reduce(next, { time: -Infinity });
 }
 
 /** @type {(run: any, finding?: Finding) => Subject} */

@@ -6,22 +6,28 @@ import { classes, frameLink, ifPast, latest, past } from './scene.mjs';
 /**
  * @typedef {import('./scene.mjs').Scene} Scene
  * @typedef {import('./scene.mjs').Timed & { frame: number }} Request
- * @typedef {import('./scene.mjs').LogRecord & { calls: (Request & { abandoned_us: number | null })[],
- *   paid: Request | null }} Order
+ * @typedef {import('./scene.mjs').LogRecord & { calls: (Request & { answered_us: number | null,
+ *   abandoned_us: number | null })[], paid: Request | null }} Order
  * @typedef {{ topic: string, records: Order[], commits: (Request & { offset: number })[],
  *   signals: { time_us: number, name: string }[] }} Calls
  */
 
-const signs = { waiting: '○', open: '●', paid: '✓' };
+const signs = { waiting: '○', open: '●', answered: '◐', paid: '✓' };
 
 /** @type {(order: Order, scene: Scene) => keyof typeof signs} */
 function stateOf({ calls, paid }, scene) {
   if (paid && ifPast(paid, scene)) return 'paid';
   const call = latest(calls, scene);
-  return call && (call.abandoned_us ?? Infinity) >= scene.time ? 'open' : 'waiting';
+  if (!call || (call.abandoned_us ?? Infinity) < scene.time) return 'waiting';
+  return (call.answered_us ?? Infinity) <= scene.time ? 'answered' : 'open';
 }
 
-const stateNames = () => ({ waiting: t('waits'), open: t('call is open'), paid: t('paid') });
+const stateNames = () => ({
+  waiting: t('waits'),
+  open: t('call is open'),
+  answered: t('answered, no receipt yet'),
+  paid: t('paid'),
+});
 
 /** @type {(order: Order, committed: number, scene: Scene) => object} */
 function card(order, committed, scene) {
@@ -84,6 +90,7 @@ export function calls(picture, scene) {
         h('span', null, `${sign} ${names[/** @type {keyof typeof signs} */ (state)]}`),
       ),
       h('span', { class: 'committed' }, t('below the committed offset')),
+      h('span', { class: 'skipped' }, t('unpaid below it')),
     ),
     past(picture.signals, scene).map(({ time_us: time, name }) =>
       ordersAt(picture, momentOf(name), { ...scene, time }),

@@ -27,7 +27,7 @@ function outputView(output, scene) {
     frame,
     scene,
     { class: classes('output', isWrong(output, scene) && 'quoted', is_late && 'late'), title: text },
-    is_late ? t('late: {}', valueText(value)) : text,
+    is_late ? t('late: {}', text) : text,
   );
 }
 
@@ -39,9 +39,19 @@ function cell(phase, partition, scene) {
   const owner = latest(owners, scene);
   return h(
     'td',
-    { class: classes(owner && 'owned', owner && hue(scene.sender(owner.frame))) },
-    owner && frameLink(owner.frame, scene, { class: 'owner' }, t('instance {}', owner.instance)),
-    outputs.map((output) => outputView(output, scene)),
+    null,
+    h(
+      'div',
+      { class: classes('written', owner && 'owned', owner && hue(scene.sender(owner.frame))) },
+      owner && frameLink(owner.frame, scene, { class: 'owner' }, t('instance {}', owner.instance)),
+      outputs.map((output) => !output.is_late && outputView(output, scene)),
+    ),
+    // A late write is not the owner's.
+    outputs.map(
+      (output) =>
+        output.is_late &&
+        h('div', { class: 'by-grader' }, h('small', null, t('grader, as instance 1')), outputView(output, scene)),
+    ),
   );
 }
 

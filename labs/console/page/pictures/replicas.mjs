@@ -1,9 +1,12 @@
-// Which broker had which replicas when the topics were created, and which it has at the cursor.
+// Which broker had which replicas when the topics were created, and which it has and leads at the cursor.
 import { t } from '../labels.mjs';
 import { isInternal } from '../model/text.mjs';
 import { h } from '../view.mjs';
 
-/** @typedef {{ topic: string, index: number, isr: number[], replicas?: number[], firstReplicas?: number[] }} Placed */
+/**
+ * @typedef {{ topic: string, index: number, leader: number, isr: number[], replicas?: number[],
+ *   firstReplicas?: number[] }} Placed
+ */
 
 /**
  * Lists partitions by topic, as in "orders 0, 1 · audit 0".
@@ -23,7 +26,7 @@ function nameOf({ cast, run }, node) {
 /** @type {(run: any, state: any, node: number, time: number) => string} */
 function conditionOf(run, state, node, time) {
   if (state.down.has(node)) return t('stopped');
-  if (state.isCut(node)) return t('cut off');
+  if (state.isCut(node)) return t('cut off by the grader');
   /** @type {(life: { now: string, to: number }) => boolean} */
   const isEarlierStop = ({ now, to }) => now === 'dead' && to <= time;
   if (run.nodeLives.get(node).some(isEarlierStop)) return t('restarted');
@@ -50,6 +53,7 @@ function brokerRow(run, state, node, partitions, time) {
       listOf(own) || h('i', null, t('none')),
       behind.length > 0 && h('p', { class: 'bad' }, t('! not in sync: {}', listOf(behind))),
     ),
+    h('td', null, listOf(own.filter(({ leader }) => leader === node)) || h('i', null, t('none'))),
   );
 }
 
@@ -62,7 +66,9 @@ export function replicasTable(run, time) {
     .sort((a, b) => a.topic.localeCompare(b.topic) || a.index - b.index);
   /** @type {{ node: number, role: string }[]} */
   const nodes = run.cast.nodes;
-  const titles = [t('partitions at first'), t('partitions now')].map((title) => h('th', { scope: 'col' }, title));
+  const titles = [t('partitions at first'), t('partitions now'), t('leads now')].map((title) =>
+    h('th', { scope: 'col' }, title),
+  );
   return h(
     'figure',
     { key: 'replicas', class: 'picture of-replicas', 'aria-label': t('Replicas') },

@@ -2,7 +2,8 @@
 //
 //   topic, partition
 //   records   record_json with:
-//     calls   [{time_us, frame, abandoned_us}]. abandoned_us is when the caller's process ended, or null
+//     calls   [{time_us, frame, answered_us, abandoned_us}]. abandoned_us is when the caller's process
+//             ended. It and answered_us are null if that has not happened
 //     paid    {time_us, frame} of the order's first receipt, or null
 //   commits   [{time_us, frame, offset}]
 //   signals   [{time_us, name}]: "SIGKILL" or "SIGTERM"
@@ -22,8 +23,9 @@ Json order_json(const Model& model, const BankOrder& order) {
     const int caller = call.charge->incarnation;
     const int64_t ended_us =
         caller < 0 ? INT64_MAX : model.incarnations.at(static_cast<size_t>(caller)).ended_us;
-    calls.emplace_back(moment_json(*call.charge))["abandoned_us"] =
-        ended_us == INT64_MAX ? Json() : Json(ended_us);
+    Json& drawn = calls.emplace_back(moment_json(*call.charge));
+    drawn["answered_us"] = call.answer != nullptr ? Json(call.answer->arrived_us) : Json();
+    drawn["abandoned_us"] = ended_us == INT64_MAX ? Json() : Json(ended_us);
   }
   Json record = record_json(*order.input);
   record["calls"] = std::move(calls);
