@@ -46,7 +46,9 @@ Task respond_to_alterations(Node& node, ReplyTo to, Message message,
     answer.error_message = std::nullopt;
     if (!results[i]) {
       answer.error_code = static_cast<int16_t>(results[i].error().code);
-      answer.error_message = std::move(results[i].error().message);
+      if (!results[i].error().message.empty()) {
+        answer.error_message = std::move(results[i].error().message);
+      }
     }
   }
   node.reply(to, response);

@@ -133,6 +133,11 @@ Result<> check_alteration_rights(const Access& access, AskedAt where,
         access.check({AclOperation::ClusterAction, ResourceType::Cluster, cluster_resource_name});
     return allowed ? allowed : std::unexpected(explained(allowed.error()));
   }
+  const bool is_of_broker = resource.type == ConfigResourceType::Broker ||
+                            resource.type == ConfigResourceType::BrokerLogger;
+  if (where == AskedAt::Broker && is_of_broker) {
+    return access.check(ResourceType::Cluster);  // Apache Kafka's broker sends no message
+  }
   return check_config_rights(access, resource.type, resource.name);
 }
 
