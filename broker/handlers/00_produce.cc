@@ -33,6 +33,7 @@
 
 #include "broker/core/quota/quotas.h"
 #include "broker/handlers/access.h"
+#include "broker/handlers/first_sequence.h"
 #include "broker/handlers/park.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/handlers/produced_batch.h"
@@ -200,6 +201,13 @@ Result<AppendTerms> terms_of_next(const Production& production) {
   return transaction.terms(production.topic_index, production.partition_index);
 }
 
+AppendTerms terms_for(Node& node, const Production& production, Partition& partition,
+                      const PartitionProduce& data) {
+  AppendTerms terms = *terms_of_next(production);
+  terms.must_start_at_zero = must_start_at_zero(node, partition, data);
+  return terms;
+}
+
 void count_append(Metrics& metrics, const Partition& partition, const PartitionProduce& data,
                   const Result<AppendInfo>& appended) {
   const std::string& topic = partition.topic().name;
@@ -216,20 +224,21 @@ void finish_partition(Node& node, const Request& request, Production& production
                       const Result<Partition*>& partition, Result<PreparedBatch> prepared,
                       const BatchValidator& validator) {
   auto& answers = production.response.responses.back().partition_responses;
-  const PartitionProduce& data = production.message->topic_data[production.topic_index]
-                                     .partition_data[production.partition_index];
+  const auto& topic = production.message->topic_data[production.topic_index];
+  const PartitionProduce& data = topic.partition_data[production.partition_index];
   PartitionProduceResponse& answer = answers.emplace_back();
   answer.index = data.index;
   const Result<AppendInfo> appended =
       prepared ? (*partition)
                      ->append_as_leader(prepared->bytes(), production.message->acks, node.now_ms(),
-                                        *terms_of_next(production))
+                                        terms_for(node, production, **partition, data))
                : std::unexpected(prepared.error());
   if (Metrics* metrics = node.metrics(); metrics != nullptr && partition) {
     count_append(*metrics, **partition, data, appended);
   }
   if (!appended) {
     production.any_error = true;
+    note_refused_batch(node, topic, appended.error().code);
     fill_error(request, data, appended.error(), validator, partition ? *partition : nullptr, answer);
     if (appended.error().code != request.planned_error.error) {  // a fault moves no leadership
       name_leader(node, production, production.topic_index, answer);

@@ -367,6 +367,7 @@ void NodeParts::remove_topics(const MetadataDelta& delta) {
   std::vector<DeletedTopicId> removed;
   for (const MetadataDelta::DeletedTopic& topic : delta.deleted_topics) {
     removed.push_back({topic.name, topic.id});
+    producer_ids->note_lost_batches(topic.name);
     std::unique_ptr<TopicReplicas> gone = replicas.remove(topic.id);
     if (!gone) {
       continue;

@@ -233,6 +233,7 @@ Result<> NodeParts::open_broker() {
   TRY(storage.remove_clean_shutdown_markers());
   storage.finish_opening();
   directory_moves->resume();
+  producer_ids->watch_from_now();
   logs_open = true;
   return {};
 }

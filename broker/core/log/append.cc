@@ -47,9 +47,8 @@ Result<AppendInfo> Log::append_as_leader(std::span<uint8_t> batches, int32_t lea
                               .position = batch.bytes().data() - batches.data(),
                               .size = static_cast<int64_t>(batch.size())});
         max_timestamp = std::max(max_timestamp, appending_.back().max_timestamp);
-        verdict = producers->check(batch, terms, verifications_.find(batch.producer_id()),
-                                   next_offset == 0);
         next_offset += int64_t{batch.last_offset_delta()} + 1;
+        verdict = producers->check(batch, terms, verifications_.find(batch.producer_id()));
         return verdict && !verdict->has_value();
       },
       Tail::MustBeWhole);

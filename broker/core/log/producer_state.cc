@@ -133,8 +133,8 @@ const ProducerStates::Producer* ProducerStates::find(int64_t producer_id) const 
 }
 
 Result<std::optional<ProducerStates::AppendedBatch>> ProducerStates::check(
-    const BatchView& batch, const AppendTerms& terms, const Verifications::Verification* pending,
-    bool starts_log) const {
+    const BatchView& batch, const AppendTerms& terms,
+    const Verifications::Verification* pending) const {
   if (!batch.has_producer_id()) {
     return std::nullopt;
   }
@@ -159,8 +159,7 @@ Result<std::optional<ProducerStates::AppendedBatch>> ProducerStates::check(
     TRY(check_first_sequence(batch, producer != nullptr && producer->batch_count > 0, pending));
     TRY(producer == nullptr ? Result<>{} : producer->check_sequence(batch));
   }
-  // A later batch has overtaken the producer's first one, whose retries would then be refused.
-  if (starts_log && has_sequence && batch.base_sequence() != 0) {
+  if (terms.must_start_at_zero && has_sequence && batch.base_sequence() != 0) {
     return fail(ErrorCode::OutOfOrderSequenceNumber,
                 fmt::format("producer {} begins an empty partition with sequence {} instead of 0",
                             batch.producer_id(), batch.base_sequence()));

@@ -10,7 +10,7 @@
 //      any      epoch 2     fenced: INVALID_PRODUCER_EPOCH
 //      0..      epoch 4     the producer has a new epoch: it starts at 0, else OUT_OF_ORDER...
 //      any, unknown id      appended as it is: retention may have deleted the producer's past.
-//                           A log that never had a record accepts only 0 (KAFKA-15591)
+//                           The exception is AppendTerms::must_start_at_zero
 //    The sequence after 2^31-1 is 0. Coordinators write without sequences; only the epoch counts.
 //
 // The first transactional batch of a producer opens a transaction here, and a marker ends it. Until then
@@ -68,6 +68,9 @@ struct AppendTerms {
   // A batch that opens a transaction needs the id that Log::begin_verification returned.
   bool verified_only = false;
   uint64_t verification = 0;
+  // The producer has used up no sequence of this partition. So a batch with another sequence than 0
+  // has overtaken the first one, whose retries would then be refused (KAFKA-15591).
+  bool must_start_at_zero = false;
 };
 
 // A check for expired producers. Producers that are read from disk later get the same check.
@@ -90,11 +93,10 @@ class ProducerStates {
 
   // Checks a batch before the leader appends it. Returns the original batch if it is a duplicate, an
   // error, or nullopt: append it, then call update(). Batches without producer id are always accepted.
-  // `pending`: the verification of this producer, if there is one. `starts_log`: the batch would get
-  // offset 0.
+  // `pending`: the verification of this producer, if there is one.
   Result<std::optional<AppendedBatch>> check(
       const BatchView& batch, const AppendTerms& terms = {},
-      const Verifications::Verification* pending = nullptr, bool starts_log = false) const;
+      const Verifications::Verification* pending = nullptr) const;
 
   // Whether the producer, with this epoch, has a transaction open here.
   // INVALID_PRODUCER_EPOCH if the epoch is over.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/base/types.h"
+#include "broker/core/controller/image.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 #include "broker/node/rpc/to_controller.h"
@@ -25,6 +26,24 @@ void ProducerIds::when_ready(std::function<void()> done) {
   waiting_.push_back(std::move(done));
   if (waiting_.size() == 1) {
     request_block();
+  }
+}
+
+bool ProducerIds::is_new_to(const std::string& topic, int64_t producer_id) const {
+  const bool is_unused = next_id_ <= producer_id && producer_id < end_id_;
+  return first_watched_id_ <= producer_id && producer_id < node_.image().next_producer_id() &&
+         !is_unused && !topics_with_lost_batches_.contains(topic);
+}
+
+void ProducerIds::watch_from_now() {
+  first_watched_id_ = node_.image().next_producer_id();
+  topics_with_lost_batches_.clear();
+}
+
+void ProducerIds::note_lost_batches(const std::string& topic) {
+  topics_with_lost_batches_.insert(topic);
+  if (topics_with_lost_batches_.size() > topics_with_lost_batches_max) {
+    watch_from_now();
   }
 }
 

@@ -105,39 +105,38 @@ TEST_F(ProducerStateTest, AGapIsOutOfOrder) {
 
 TEST_F(ProducerStateTest, SequencesWrapToZero) {
   create();
-  append(make_batch({}));
   produce(0, INT32_MAX - 2, 2);
-  EXPECT_EQ(produce(0, INT32_MAX, 3).last_offset, 5);  // INT32_MAX, 0, 1
+  EXPECT_EQ(produce(0, INT32_MAX, 3).last_offset, 4);  // INT32_MAX, 0, 1
   const AppendInfo again = produce(0, INT32_MAX, 3);
   EXPECT_TRUE(again.duplicate);
-  EXPECT_EQ(again.first_offset, 3);
-  EXPECT_EQ(produce(0, 2).first_offset, 6);
+  EXPECT_EQ(again.first_offset, 2);
+  EXPECT_EQ(produce(0, 2).first_offset, 5);
   close_and_reopen();
-  EXPECT_EQ(produce(0, 3).first_offset, 7);
+  EXPECT_EQ(produce(0, 3).first_offset, 6);
 }
 
 TEST_F(ProducerStateTest, SequenceZeroFollowsTheLargestOne) {
   create();
-  append(make_batch({}));
   produce(0, INT32_MAX);
   EXPECT_EQ(error(0, 1), ErrorCode::OutOfOrderSequenceNumber);
-  EXPECT_EQ(produce(0, 0).first_offset, 2);
+  EXPECT_EQ(produce(0, 0).first_offset, 1);
 }
 
-TEST_F(ProducerStateTest, AnUnknownProducerMayStartAnywhereOnceTheLogHadARecord) {
+TEST_F(ProducerStateTest, AnUnknownProducerMayStartAnywhere) {
   create();
-  append(make_batch({}));
-  EXPECT_EQ(produce(3, 1000).first_offset, 1);
-  EXPECT_EQ(produce(3, 1001).first_offset, 2);
+  EXPECT_EQ(produce(3, 1000).first_offset, 0);
+  EXPECT_EQ(produce(3, 1001).first_offset, 1);
 }
 
-TEST_F(ProducerStateTest, ASecondBatchDoesNotOvertakeTheFirstInAnEmptyLog) {
+TEST_F(ProducerStateTest, ASecondBatchDoesNotOvertakeTheFirstOfANewProducer) {
   create();
-  EXPECT_EQ(error(0, 5, 5), ErrorCode::OutOfOrderSequenceNumber);
-  close_and_reopen();
-  EXPECT_EQ(error(0, 5, 5), ErrorCode::OutOfOrderSequenceNumber);
-  EXPECT_EQ(produce(0, 0, 5).first_offset, 0);
-  EXPECT_EQ(produce(0, 5, 5).first_offset, 5);
+  const AppendTerms terms{.must_start_at_zero = true};
+  Bytes first = idempotent_batch(id, 0, 0);
+  Bytes second = idempotent_batch(id, 0, 1);
+  EXPECT_EQ(log_->append_as_leader(second, 0, now, terms).error().code,
+            ErrorCode::OutOfOrderSequenceNumber);
+  EXPECT_EQ(value_of(log_->append_as_leader(first, 0, now, terms)).first_offset, 0);
+  EXPECT_EQ(produce(0, 1).first_offset, 1);
 }
 
 TEST_F(ProducerStateTest, ANewEpochFencesTheOldOneAndStartsAtZero) {
