@@ -107,7 +107,11 @@ ToolResult<> alter_start_offsets(AdminClient& client, const std::string& group,
   }
   const auto response = ask_to_change<AlterShareGroupOffsetsResponse>(client, request);
   std::vector<std::string> failed;
+  std::string first_reason;
   const auto note_failure = [&](const TopicPartition& partition, const ToolError& error) {
+    if (failed.empty() && !error.message.empty()) {
+      first_reason = error.message + ' ';
+    }
     failed.push_back(to_string(partition));
     print_error("{}: {}\n", failed.back(), error.to_string());
   };
@@ -129,8 +133,8 @@ ToolResult<> alter_start_offsets(AdminClient& client, const std::string& group,
   }
   return tool_failure(
       "org.apache.kafka.common.KafkaException",
-      fmt::format("Failed altering group offsets for the following partitions: [{}]",
-                  fmt::join(failed, ", ")));
+      fmt::format("{}Failed altering group offsets for the following partitions: [{}]",
+                  first_reason, fmt::join(failed, ", ")));
 }
 
 ToolResult<DeleteShareGroupOffsetsResponse> delete_start_offsets(
