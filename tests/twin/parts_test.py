@@ -127,19 +127,18 @@ def test_the_list_excuses_only_a_stable_offset_below_the_start(ours, theirs, lis
     ("state", "member", "listed"),
     [("PreparingRebalance", "mc", True), ("Stable", "mc", False), ("PreparingRebalance", "other", False)],
 )
-def test_the_list_excuses_only_the_assignment_of_a_downgraded_group(state, member, listed):
+def test_the_list_excuses_only_an_assignment_during_a_rebalance(state, member, listed):
     members = ({"MemberId": "mc", "MemberAssignment": ""}, {"MemberId": member, "MemberAssignment": "a0"})
     [found] = differences(*({(0, "DescribeGroups", "m"): {"GroupState": state, "Members": [one]}} for one in members))
     assert (known.entry_for(found) is not None) == listed
 
 
 @pytest.mark.parametrize(
-    ("ours", "theirs", "flags", "listed"),
-    [("a", None, ["transactional"], True), ("a", None, [], False), (None, "a", ["transactional"], False)],
+    ("kind", "ours", "theirs", "listed"),
+    [("EndTxn", 90, 48, True), ("EndTxn", 48, 90, False), ("EndTxn", 90, 0, False), ("TxnOffsetCommit", 90, 48, False)],
 )
-def test_the_list_excuses_only_the_topic_id_of_a_transaction(ours, theirs, flags, listed):
-    records = ({(0, "OffsetCommit record", "g a 0"): {"topicId": one, "flags": flags}} for one in (ours, theirs))
-    [found] = differences(*records)
+def test_the_list_excuses_only_a_fenced_commit_after_an_abort(kind, ours, theirs, listed):
+    [found] = differences(*({(0, kind, "p"): {"error": error}} for error in (ours, theirs)))
     assert (known.entry_for(found) is not None) == listed
 
 

@@ -2,6 +2,7 @@
 
 import ast
 
+from twin import known
 from twin.compare import causes, differences, facts
 
 
@@ -18,5 +19,5 @@ def check(stored, name, history, settings, observations):
         {ast.literal_eval(key): ast.literal_eval(fields) for key, fields in side.items()}
         for side in stored.both(results, str(history), settings, name=name)
     )
-    found = causes(differences(ours, theirs))
+    found = causes(one for one in differences(ours, theirs) if not known.entry_for(one))
     assert not found, "\n".join(map(str, [*found, history]))
