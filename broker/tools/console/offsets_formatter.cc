@@ -1,7 +1,10 @@
 #include "broker/tools/console/offsets_formatter.h"
 
+#include <array>
+#include <concepts>
 #include <nlohmann/json.hpp>
 #include <span>
+#include <string>
 
 #include "broker/tools/common/camel_case.h"
 #include "protocol/offset_records.h"
@@ -11,6 +14,14 @@ namespace kafka {
 
 namespace {
 
+std::string transaction_status_name(int8_t status) {
+  constexpr std::array names = {
+      "Empty",          "Ongoing",       "PrepareCommit", "PrepareAbort",
+      "CompleteCommit", "CompleteAbort", "Dead",          "PrepareEpochFence"};
+  const auto index = static_cast<size_t>(status);
+  return index < names.size() ? names[index] : std::to_string(status);
+}
+
 template <Message Value>
 nlohmann::ordered_json value_json(std::span<const uint8_t> bytes) {
   nlohmann::ordered_json json = {{"version", -1}, {"data", "unknown"}};
@@ -18,6 +29,9 @@ nlohmann::ordered_json value_json(std::span<const uint8_t> bytes) {
     const auto version = static_cast<int16_t>(bytes[0] << 8 | bytes[1]);
     json["version"] = version;
     json["data"] = with_camel_case_names(to_json(*decoded, version));
+    if constexpr (std::same_as<Value, TransactionLogValue>) {
+      json["data"]["transactionStatus"] = transaction_status_name(decoded->transaction_status);
+    }
   }
   return json;
 }
