@@ -21,6 +21,7 @@ constexpr auto all = std::to_array<ClientProperty>({
     {"bootstrap.servers", "PC", List, "", Honored},
     {"bootstrap.servers", "A", List, "", Honored},
     {"buffer.memory", "P", Long, "33554432", Honored, "0.."},
+    {"buffer.memory.allocation.strategy", "P", String, "full", WithoutMeaning, "full, incremental"},
     {"check.crcs", "C", Boolean, "true", Honored},
     {"client.dns.lookup", "PCA", String, "use_all_dns_ips", WithoutMeaning,
      "use_all_dns_ips, resolve_canonical_bootstrap_servers_only"},
