@@ -13,7 +13,6 @@ import pytest
 from confluent_kafka import TopicPartition
 from confluent_kafka.admin import AdminClient
 
-from clients.lines.lines import CLIENTS
 from support import nodes, own_tools
 from support.cluster_metadata import view_of
 from support.clusters import Cluster, broker, combined, wait_until
@@ -22,7 +21,8 @@ from support.grading import skip_without
 from support.traffic import QUIET, create_topic
 
 SOURCES = ROOT / "tests/clients/lines"
-TOPICS = [*CLIENTS, "java", "franz-go"]  # each client writes to the topic of its name
+IN_PYTHON = ["librdkafka", "kafka-python", "aiokafka"]
+TOPICS = [*IN_PYTHON, "java", "franz-go"]  # each client writes to the topic of its name
 STORED = dict.fromkeys(TOPICS, "stored")
 PROPERTIES = {"auto.create.topics.enable": "false"}
 
@@ -34,7 +34,7 @@ def commands(kafka_libs, compiled, tmp_path_factory):
     go = subprocess.check_output([ROOT / "labs/runtime/bin/lab-go", "main.go"], cwd=SOURCES, env=variables, text=True)
     classes = tmp_path_factory.mktemp("classes")
     nodes.compile_java("clients/lines/Lines.java", classes)
-    python = {name: [sys.executable, SOURCES / "lines.py", name] for name in CLIENTS}
+    python = {name: [sys.executable, SOURCES / "lines.py", name] for name in IN_PYTHON}
     return python | {"java": nodes.java("Lines", classes=classes), "franz-go": [go.strip()]}
 
 
