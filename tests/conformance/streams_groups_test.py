@@ -7,7 +7,7 @@ pytest.importorskip("kafka.protocol.schemas", reason="needs kafka-python 3")
 
 from kafka.protocol.consumer import OffsetCommitRequest  # noqa: E402
 
-from support import nodes  # noqa: E402
+from support import nodes, own_tools  # noqa: E402
 from support.cluster_metadata import metadata  # noqa: E402
 from support.clusters import wait_until  # noqa: E402
 from support.heartbeats import RawMember, coordinator_of  # noqa: E402
@@ -187,9 +187,7 @@ WITH_MEMBERS = [
     *(f"--describe --group app {view} {more}" for view in ("", "--members", "--state") for more in ("", "--verbose")),
     RESET + "--all-input-topics --to-earliest --execute", "--delete-offsets --group app --input-topic two"]
 WITHOUT_MEMBERS = [
-    "--describe --group app --members", "--describe --group app --topology",
-    "--describe --group app --topology --state",
-    "--describe --group app", "--describe --group app --state", "--list --describe --all-groups",
+    "--describe --group app --topology", "--describe --group app --topology --state", "--list --describe --all-groups",
     RESET + "--all-input-topics --to-latest", "--list --execute", "--delete --group app --input-topic two",
     RESET + "--all-input-topics --to-latest --dry-run", RESET + "--input-topic two:0 --shift-by 2 --execute",
     RESET + "--input-topic two --to-current --dry-run --export", RESET + "--input-topic one --to-offset 0 --dry-run",
@@ -218,3 +216,20 @@ def administration(node, run):
 def test_the_tool_prints_the_same(pairing, stored, tmp_path):
     with pairing.kind(tmp_path, PROPERTIES) as node:
         stored.check(administration(with_topics(node), pairing.run), administration, WITH_MEMBERS, WITHOUT_MEMBERS)
+
+
+def test_the_tool_shows_the_lag_of_a_group_without_members(tmp_path):
+    """Apache Kafka's tool does so from 4.4.1 on (KAFKA-21591)."""
+    def rows(*view):
+        code, out, err = own_tools.run("kafka-streams-groups", "--bootstrap-server", node.bootstrap,
+                                       "--describe", "--group", "app", *view)
+        assert (code, err) == (0, "\nStreams group 'app' has no active members.\n")
+        return [row.split() for row in out.splitlines()[1:]]
+
+    with nodes.Kraftlab(tmp_path, PROPERTIES) as node:
+        thread = started(coordinator_of(with_topics(node), "app"), "app", word_count("app", "two"))[0]
+        assert commit(thread, ("two", 1)) == [0]
+        thread.beat(epoch=-1)
+        assert rows() == [["app", "two", "1", "6"]]
+        assert rows("--members") == []
+        assert rows("--state") == [["app", node.bootstrap, "(1)", "sticky", "Empty", "0"]]
