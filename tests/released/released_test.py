@@ -56,8 +56,8 @@ def test_the_checks_of_steps_are_shown_as_they_were(unpack):
     then = json.loads((folder / "checks.json").read_text())
     for sample in (" met ", "ru .* not-met .*[а-я]", "Finish step 2 first", "writes_with_one_broker"):
         assert any(re.search(sample, line) for line in then), sample
-    # The last steps of these labs have been split since. Whoever passed them has done both parts.
-    for lab, steps in (("03", 2), ("15", 3)):
+    # These labs have gained a step since. A passed lab has all its steps done.
+    for lab, steps in (("03", 2), ("15", 3), ("19", 3)):
         then = [re.sub(rf"^(state {lab} \w+ steps_done) {steps}$", rf"\1 {steps + 1}", line) for line in then]
     today = shown_checks(folder)
     still_exist = {tuple(line.split()[:4]) for line in today}  # a lab may drop a check
