@@ -298,6 +298,11 @@ Result<ParsedBrokerConfig> parse_broker_config(const ConfigMap& properties,
                              : std::move(*note));
     }
   }
+  // A tutorial for ZooKeeper needs broker.id.
+  if (properties.contains("broker.id") && !properties.contains("zookeeper.connect")) {
+    warnings.push_back(
+        names.translated("broker.id is deprecated, and Apache Kafka 5.0 removes it. Use node.id."));
+  }
   return ParsedBrokerConfig{std::move(*config), std::move(warnings)};
 }
 

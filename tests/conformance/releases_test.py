@@ -103,3 +103,18 @@ def test_a_removed_controller_is_unregistered(tmp_path, kind):
         assert own_tools.check("kafka-cluster", *unregister) == "Controller 4 is no longer registered.\n"
         wait_until(lambda: not is_listed(), "controller 4 is no longer listed")
         assert "not currently registered" in own_tools.run("kafka-cluster", *unregister).err
+
+
+def test_what_4_4_deprecates_works_with_a_warning(tmp_path):
+    with Kraftlab(tmp_path, {"broker.id": "1"}) as node:
+        old = own_tools.run("kafka-broker-api-versions", "--bootstrap-server", node.bootstrap)
+        new = own_tools.run("kafka-cluster", "api-versions", "--bootstrap-server", node.bootstrap)
+    assert "Produce(0)" in old.out and (old.code, old.out, "") == (new.code, new.out, new.err)
+    assert "deprecated" in old.err and "kafka-cluster.sh api-versions" in old.err
+    assert re.search(r"WARN.*broker\.id is deprecated.*node\.id", node.log_text())
+
+
+@pytest.mark.long
+def test_both_cluster_tools_list_the_same_versions(node, java_tools):
+    words = ("kafka-cluster", "api-versions", "--bootstrap-server", node.bootstrap)
+    assert own_tools.check(*words) == java_tools.check(*words)

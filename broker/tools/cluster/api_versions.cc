@@ -78,6 +78,9 @@ ToolResult<> list_api_versions(AdminClient& client) {
 }
 
 int run_broker_api_versions(const Words& words) {
+  fmt::print(stderr,
+             "WARNING: kafka-broker-api-versions.sh is deprecated, and Apache Kafka 5.0 removes "
+             "it. Use 'kafka-cluster.sh api-versions'.\n");
   OptionParser parser("Prints the requests and versions that each broker supports.");
   parser.value("bootstrap-server", "host:port,...", "Brokers to ask first. Required.")
       .value("command-config", "file", "Properties for the connection.")
