@@ -14,6 +14,7 @@ from support.learner import environment_of
 
 LAB_JAVA = ROOT / "labs/runtime/bin/lab-java"
 STARTER = ROOT / "labs/02_first_program/app/java"
+FIRST_BATCH_IS_REFUSED = 870792  # a seed of lab 08
 SPRING = ROOT / "labs/runtime/java/SpringWarmup.java"
 LISTS = [ROOT / f"labs/runtime/java/{name}.txt" for name in ("jars", "spring", "streams")]
 JARS = [line.split()[1] for listed in LISTS for line in listed.read_text().splitlines()[1:]]
@@ -201,14 +202,27 @@ def test_a_program_passes_in_the_sandbox(ready_machine):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-@pytest.mark.long
-def test_a_batch_that_overtakes_a_producers_first_is_explained(ready_machine, tmp_path, compiled):
-    """The Java client sends five requests before the first answer. With this seed, the broker refuses the first."""
+@pytest.fixture
+def five_in_flight(ready_machine, tmp_path):
+    """Lab 08's reference, which now sends five requests before the first response."""
     solution = shutil.copytree(ROOT / "labs/08_idempotence/author/reference_java", tmp_path / "solution")
     source = solution / "Main.java"
     source.write_text(source.read_text().replace('per.connection", "1"', 'per.connection", "5"'))
-    status, verdict = grade(tmp_path, "08", solution, seed=870792, cache=compiled)
-    assert status == 1 and "refused this producer's first batch" in json.dumps(verdict), verdict
+    return solution
+
+
+@pytest.mark.long
+def test_no_batch_overtakes_the_first_of_a_new_topic(five_in_flight, tmp_path, compiled):
+    status, verdict = grade(tmp_path, "08", five_in_flight, seed=FIRST_BATCH_IS_REFUSED, cache=compiled)
+    assert status == 0, verdict
+
+
+@pytest.mark.long
+@pytest.mark.skipif(nodes.libs() is None, reason="needs Apache Kafka")
+def test_a_batch_that_overtakes_the_first_on_apache_kafka_is_explained(five_in_flight, ready_machine):
+    options = ["--engine", "kafka", "--seed", str(FIRST_BATCH_IS_REFUSED), "--solution", five_in_flight]
+    done = run(BUILD / "kraftlab", "grade", "08", "--json", *options, variables=ready_machine)
+    assert done.returncode == 1 and "refused this producer's first batch" in done.stdout, done.stdout
 
 
 def test_each_lab_with_a_starter_in_go_grades_a_starter_and_a_reference_in_java():
