@@ -14,10 +14,10 @@ from support.learner import environment_of
 
 LAB_JAVA = ROOT / "labs/runtime/bin/lab-java"
 STARTER = ROOT / "labs/02_first_program/app/java"
-FIRST_BATCH_IS_REFUSED = 870792  # a seed of lab 08
 SPRING = ROOT / "labs/runtime/java/SpringWarmup.java"
 LISTS = [ROOT / f"labs/runtime/java/{name}.txt" for name in ("jars", "spring", "streams")]
 JARS = [line.split()[1] for listed in LISTS for line in listed.read_text().splitlines()[1:]]
+FIRST_BATCH_IS_REFUSED = 3  # With this seed, lab 08 refuses the batch that has record 3.
 
 
 def run(*command, variables, folder=None):
