@@ -18,7 +18,8 @@ std::optional<int64_t> file_bytes(Trial& trial, int64_t base_offset, std::string
 
 bool refuses_the_same_batch(Trial& trial) {
   trial.start();
-  BatchBuilder builder;
+  const bool is_compressed = trial.row().name == "max.decompressed.message.bytes";
+  BatchBuilder builder({.codec = is_compressed ? Codec::Gzip : Codec::None});
   const Bytes value(1'000);
   builder.add(trial.wall_ms() - 10'000, std::nullopt, value);
   builder.add(trial.wall_ms() + 10'000, std::nullopt, value);
@@ -134,6 +135,7 @@ std::vector<Row> rows_of_logs() {
   return {
       {Topic, "cleanup.policy", "delete", "compact", refuses_the_same_batch},  // it has no keys
       {Topic, "max.message.bytes", "10000", "1000", refuses_the_same_batch},
+      {Topic, "max.decompressed.message.bytes", "10000", "1000", refuses_the_same_batch},
       {Topic, "message.timestamp.after.max.ms", day_ms, "1000", refuses_the_same_batch},
       {Topic, "message.timestamp.before.max.ms", day_ms, "1000", refuses_the_same_batch},
       {Topic, "message.timestamp.type", "CreateTime", "LogAppendTime", stamps_the_next_batch},
