@@ -32,8 +32,8 @@ class DescribeConfigs : public ::testing::Test {
 };
 
 TEST_F(DescribeConfigs, KeysChooseAndNoKeysAreAll) {
-  EXPECT_EQ(describe(ConfigResourceType::Topic, "t").configs.size(), 33u);
-  EXPECT_EQ(describe(ConfigResourceType::Topic, "t", {{}}).configs.size(), 33u);
+  EXPECT_EQ(describe(ConfigResourceType::Topic, "t").configs.size(), 37u);
+  EXPECT_EQ(describe(ConfigResourceType::Topic, "t", {{}}).configs.size(), 37u);
   const auto two = describe(ConfigResourceType::Topic, "t", {{"retention.ms", "nope"}});
   ASSERT_EQ(two.configs.size(), 1u);
   EXPECT_EQ(two.configs[0].value, "5");
@@ -64,7 +64,7 @@ TEST_F(DescribeConfigs, SynonymsAndDocumentationComeWhenAskedFor) {
 }
 
 TEST_F(DescribeConfigs, ABrokerSpeaksForItselfAndTheDefault) {
-  EXPECT_EQ(describe(ConfigResourceType::Broker, "1").configs.size(), 340u);
+  EXPECT_EQ(describe(ConfigResourceType::Broker, "1").configs.size(), 350u);
   EXPECT_EQ(describe(ConfigResourceType::Broker, "").configs.size(), 0u);
   EXPECT_EQ(error_of(ConfigResourceType::Broker, "2"), ErrorCode::InvalidRequest);
   EXPECT_EQ(error_of(ConfigResourceType::Broker, "x"), ErrorCode::InvalidRequest);
