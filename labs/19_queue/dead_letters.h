@@ -1,11 +1,32 @@
-// Lab 19: whether the group makes the broker write dead letters (KIP-1191). The broker's own Produce
-// is not in the evidence, so the rule reads the group's settings at each REJECT.
+// Lab 19: whether the broker has kept the rejected orders as dead letters (KIP-1191). The group's
+// settings decide while the workers run. After that, the rule also needs the letters themselves,
+// which the grader has fetched (letter_reader.h).
 #pragma once
+
+#include <set>
+#include <string>
+#include <vector>
 
 #include "labs/grader/model/model.h"
 #include "labs/grader/verdict/verdict.h"
 
+namespace kafka {
+struct FetchResponse;
+}
+
 namespace kraftlab {
+
+// The offset and the count are the texts of the letter's headers.
+struct QueueLetter {
+  std::string source_offset;
+  std::string delivery_count;
+  std::string value;
+};
+
+std::vector<QueueLetter> queue_letters_in(const kafka::FetchResponse& response);
+
+// Returns the offsets of the orders that were rejected while dlq.orders was the group's topic.
+std::set<std::string> offsets_due_for_letters(const Model& model);
 
 // `is_over` says that every order is settled. Until then the rule is not reached, so that it does not
 // end the run before the earlier rules have seen their faults.

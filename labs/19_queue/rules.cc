@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "labs/19_queue/dead_letters.h"
+#include "labs/19_queue/letter_reader.h"
 #include "labs/19_queue/orders.h"
 #include "labs/19_queue/rejections.h"
 #include "labs/19_queue/releases.h"
@@ -351,7 +352,7 @@ constexpr Rule lab_rules[] = {
      msgid("the group's dead letters were not set up"),
      msgid("A share group can name a dead-letter topic. The broker then writes a record\n"
            "there for each REJECT, and for each record that reaches the delivery limit. The\n"
-           "rule reads the group's settings at the moment of each REJECT."),
+           "rule reads the group's settings at each REJECT, and at the end the letters."),
      broker_keeps_letters},
     {"19.8", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
@@ -364,7 +365,8 @@ LabCode queue_lab() {
           .rules = lab_rules,
           .make_files = nullptr,
           .cue = cue,
-          .idle_limit_s = 10};
+          .idle_limit_s = 10,
+          .fixtures = {queue_letter_reader}};
 }
 
 }  // namespace kraftlab

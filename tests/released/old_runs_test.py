@@ -17,7 +17,7 @@ NO_VERDICT = "an earlier version of the lab recorded this run, and stored no ver
 # The changed labs of those two releases whose reference meets today's rules.
 STILL_RIGHT = {
     FIRST_RELEASE: {"04", "07", "08", "09", "11", "13", "14", "15"},
-    SECOND_RELEASE: {"02", "04", "07", "08", "09", "13", "14", "15"},
+    SECOND_RELEASE: {"02", "04", "07", "08", "09", "13", "14", "15", "19"},
 }
 
 
