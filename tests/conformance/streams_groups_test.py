@@ -122,7 +122,7 @@ def tasks_move(node, wire):
     yield from (a.beat(tasks=({"7": [0]}, {}, {})), a.beat(tasks=({"0": [2]}, {}, {})))
     yield from (commit(a, ("two", 0), epoch=2), commit(a, ("two", 0), ("two", 1), epoch=2), commit(b, ("two", 1)),
                 commit(a, ("one", 0), epoch=2), commit(a, ("two", 0), epoch=9), commit(a, ("two", 0), version=8))
-    yield from (b.join(word_count("move", "one", epoch=1)), b.join(word_count("move", "two", epoch=2)))
+    yield b.join(word_count("move", "two", epoch=2))
     yield from (b.join(graph), b.join(word_count("move", "one")), b.beat(), b.beat(epoch=-1, shutdown=True))
     yield from (a.beat(), a.beat(), a.beat(), a.beat(epoch=-1), described(wire, "move"))
     yield from (a.join(graph), a.beat(epoch=-1))

@@ -140,9 +140,6 @@ void Group::rebalance(GroupCause::What why, TimeMs now_ms, GroupEffects& effects
 
 void Group::prepare_rebalance(TimeMs now_ms, GroupEffects& effects) {
   if (is(GroupState::CompletingRebalance)) {  // nobody gets the assignment of this generation
-    for (auto& [id, member] : members_.all()) {
-      members_.set_assignment(member, {});
-    }
     answer_syncs(ErrorCode::RebalanceInProgress, now_ms, effects);
   }
   awaiting_sync_.clear();

@@ -100,6 +100,8 @@ void Group::store_assignment(const SyncGroupRequest& request, GroupEffects& effe
   causes_are_told_ = true;
 }
 
+// After an error, each member keeps its last assignment. A cooperative member still reads those
+// partitions, so an upgrade to the consumer protocol must know them (KAFKA-21645).
 void Group::answer_syncs(ErrorCode error, int64_t now_ms, GroupEffects& effects) {
   for (auto& [id, member] : members_.all()) {
     const auto reply_to = std::exchange(member.parked_sync, std::nullopt);
@@ -107,8 +109,8 @@ void Group::answer_syncs(ErrorCode error, int64_t now_ms, GroupEffects& effects)
       continue;
     }
     SyncGroupResponse response = sync_error(error);
-    response.assignment = member.assignment;
     if (error == ErrorCode::None) {
+      response.assignment = member.assignment;
       response.protocol_type = protocol_type_;
       response.protocol_name = protocol_name_;
     }
@@ -184,9 +186,6 @@ void Group::stored(const GroupStore& store, ErrorCode error, TimeMs now_ms, Grou
     return;  // a member joined meanwhile; the next generation has begun
   }
   if (error != ErrorCode::None) {
-    for (auto& [id, member] : members_.all()) {
-      members_.set_assignment(member, {});
-    }
     answer_syncs(error, now_ms, effects);
     return prepare_rebalance(now_ms, effects);
   }

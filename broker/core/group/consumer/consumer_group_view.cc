@@ -69,17 +69,12 @@ bool ConsumerGroup::is_free(const Uuid& topic, int32_t partition) const {
 
 std::string preferred_assignor(const std::vector<const ConsumerMember*>& members,
                                const ConsumerGroupSettings& settings) {
-  std::map<std::string, int> votes;
-  for (const ConsumerMember* member : members) {
-    // The coordinator that accepted the member may have had other assignors.
-    const auto& wanted = member->metadata.server_assignor;
-    if (wanted && std::ranges::count(settings.assignors, *wanted) > 0) {
-      votes[*wanted] += 1;
-    }
-  }
-  const auto most =
-      std::ranges::max_element(votes, {}, [](const auto& vote) { return vote.second; });
-  return most == votes.end() ? settings.assignors.front() : most->first;
+  // In a tie, the first of the configured assignors wins (KAFKA-21566).
+  return *std::ranges::max_element(settings.assignors, {}, [&](const std::string& assignor) {
+    return std::ranges::count_if(members, [&](const ConsumerMember* member) {
+      return member->metadata.server_assignor == assignor;
+    });
+  });
 }
 
 ConsumerGroupDescribeResponse::DescribedGroup ConsumerGroup::describe(

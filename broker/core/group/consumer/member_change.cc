@@ -110,6 +110,9 @@ Result<> MemberChange::update(MemberMetadata metadata) {
   const bool names_changed =
       metadata.subscribed_topic_names != member_.metadata.subscribed_topic_names;
   const bool vote_changed = metadata.server_assignor != member_.metadata.server_assignor;
+  const bool rack_changed =  // of a static member that returns (KAFKA-20909)
+      metadata.rack_id != member_.metadata.rack_id &&
+      group_.static_member(metadata.instance_id) != nullptr;
   if (metadata != member_.metadata) {
     member_.metadata = std::move(metadata);
     records_.push_back(member_.metadata_record(group_.id()));
@@ -117,7 +120,7 @@ Result<> MemberChange::update(MemberMetadata metadata) {
   const bool patterns_changed = TRY(update_patterns(pattern_before));
   subscription_changed_ = names_changed || member_.pattern() != pattern_before;
   const bool changed = subscription_changed_ || patterns_changed || around_.needs_new_epoch ||
-                       (vote_changed && changes_assignor());
+                       rack_changed || (vote_changed && changes_assignor());
   if (!changed && !group_.must_check(around_.topics_version)) {
     return {};
   }

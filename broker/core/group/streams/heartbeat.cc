@@ -228,6 +228,12 @@ Result<> StreamsHeartbeat::update_topology() {
          fmt::format("The member's topology epoch {} is behind the group's topology epoch {}.",
                      member_.metadata.topology_epoch, topology().epoch));
   } else if (request_.topology && !is_same_topology(to_topology(*request_.topology), topology())) {
+    if (request_.topology->epoch == topology().epoch) {
+      return fail(ErrorCode::StreamsInvalidTopologyEpoch,
+                  fmt::format("The group has another topology with the epoch {}. Start every "
+                              "instance with the same topology.",
+                              topology().epoch));
+    }
     return fail(ErrorCode::InvalidRequest, "Topology updates are not supported yet.");
   }
   return {};
@@ -364,7 +370,7 @@ void StreamsHeartbeat::tell_tasks() {
   response.acceptable_recovery_lag = around_.settings.acceptable_recovery_lag;
   const auto assigned = member_.assigned | std::views::keys;
   const bool changed = known_ == nullptr || known_->assigned != member_.assigned;
-  // A member that reports other tasks may have missed a response. Apache Kafka 4.4.0 does not repeat it.
+  // A member that reports other tasks may have missed a response (KAFKA-21255).
   if (joins() || changed || (running_ && !std::ranges::equal(*running_, assigned))) {
     list_tasks(assigned, response.active_tasks.emplace(), response.standby_tasks.emplace(),
                response.warmup_tasks.emplace());
