@@ -56,8 +56,8 @@ class QueueLetterReader : public RunFixture {
   }
 
   static std::string line_of(const QueueLetter& letter) {
-    return fmt::format("Dead letter in {} for offset {}, delivery {}: {}", queue_letters_topic,
-                       letter.source_offset, letter.delivery_count, shown(letter.value));
+    return fmt::format("Dead letter of offset {}, delivery {}: {}", letter.source_offset,
+                       letter.delivery_count, shown(letter.value));
   }
 };
 
