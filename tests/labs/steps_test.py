@@ -86,6 +86,7 @@ def test_progress_of_release_0_6_keeps_its_steps(lab, rows, done, tmp_path):
         ("03", "done broken", True, "done broken todo"),
         ("15", "done done todo", False, "done done todo todo"),
         ("15", "done done done", True, "done done done done"),
+        ("19", "done done done", True, "done done done done"),
     ],
 )
 def test_progress_of_release_0_10_fits_a_last_step_that_was_split(lab, stored, has_passed, states, tmp_path):
