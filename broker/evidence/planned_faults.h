@@ -29,6 +29,8 @@ class PlannedFaults {
   // 0: not yet.
   int take_caught_up(int64_t now_ms, int64_t compacted_ms);
   bool take_rebalance() { return std::exchange(rebalance_, false); }
+  // Whether a fault has refused a Produce request for good since the last call.
+  bool take_lost_batches() { return std::exchange(has_lost_batches_, false); }
   std::optional<ErrorCode> refusal_of(uint64_t connection, uint64_t sequence) const {
     return refused_ == std::pair(connection, sequence) ? std::optional(refusal_) : std::nullopt;
   }
@@ -47,6 +49,8 @@ class PlannedFaults {
     } else if (fault.action == FaultAction::MoveClock) {
       moved_ms_ += fault.by_ms;
       ++moves_;
+    } else if (fault.action == FaultAction::Error && fault.api == ApiKey::Produce) {
+      has_lost_batches_ = has_lost_batches_ || !is_retriable(fault.error);
     }
   }
   // At the end of the current event, so that the answer to the triggering request leaves first.
@@ -69,6 +73,7 @@ class PlannedFaults {
   int checked_move_ = 0;
   int64_t checked_ms_ = 0;
   bool rebalance_ = false;  // at the end of the event
+  bool has_lost_batches_ = false;
   std::optional<std::pair<uint64_t, uint64_t>> refused_;  // the latest: it is dispatched next
   ErrorCode refusal_ = ErrorCode::None;
   std::optional<std::pair<uint64_t, uint64_t>> partly_refused_;  // likewise

@@ -121,6 +121,9 @@ void NodeParts::dispatch(Caller& connection, uint64_t sequence, std::span<uint8_
   }
   if (planned_faults) {
     request.planned_error = planned_faults->batch_error_of(connection.id, sequence);
+    if (planned_faults->take_lost_batches()) {  // the handler of Produce has not seen them
+      producer_ids->watch_from_now();
+    }
   }
   if (row->decided_by == DecidedBy::Controller && !connection.is_controller_listener) {
     forward_to_controller(*node, request, row->handler);
