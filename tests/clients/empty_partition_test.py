@@ -46,7 +46,7 @@ def producers(commands, bootstrap):
     def send(line):
         for process in processes.values():
             print(line, file=process.stdin, flush=True)
-        return {name: process.stdout.readline().strip() for name, process in processes.items()}
+        return {name: process.stdout.readline().strip().partition(":")[0] for name, process in processes.items()}
 
     with contextlib.ExitStack() as stack:
         processes = {}
@@ -93,7 +93,8 @@ def test_after_the_records_are_lost(either_kind, commands, tmp_path, loss):
         with producers(commands, node.bootstrap) as send:
             assert send("first") == STORED
             loss(node)
-            assert send("second") == STORED
+            # franz-go keeps a topic's id until its program purges the topic.
+            assert send("second") == (STORED if loss is delete_records else STORED | {"franz-go": "UNKNOWN_TOPIC_ID"})
 
 
 def test_after_the_first_batch_was_refused(either_kind, commands, tmp_path):

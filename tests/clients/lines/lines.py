@@ -16,7 +16,7 @@ def with_librdkafka(bootstrap, topic):
         producer.produce(topic, value, on_delivery=lambda error, _: errors.append(error))
         producer.flush()
         if errors != [None]:
-            raise confluent_kafka.KafkaException(*errors)
+            raise OSError(*map(str, errors))
 
     return send
 
@@ -38,6 +38,7 @@ def with_aiokafka(bootstrap, topic):
 
 
 CLIENTS = {"librdkafka": with_librdkafka, "kafka-python": with_kafka_python, "aiokafka": with_aiokafka}
+ERRORS = (OSError, confluent_kafka.KafkaException, kafka.errors.KafkaError, aiokafka.errors.KafkaError)
 
 if __name__ == "__main__":
     send = CLIENTS[sys.argv[1]](*sys.argv[2:])
@@ -45,5 +46,5 @@ if __name__ == "__main__":
         try:
             send(line.strip().encode())
             print("stored", flush=True)
-        except (confluent_kafka.KafkaException, kafka.errors.KafkaError, aiokafka.errors.KafkaError) as error:
+        except ERRORS as error:
             print(repr(error), flush=True)
