@@ -102,7 +102,8 @@ def test_after_the_first_batch_was_refused(either_kind, commands, tmp_path):
         create_topics(node, max_message_bytes=200)
         with producers(commands, node.bootstrap) as send:
             assert "stored" not in send(os.urandom(500).hex()).values()
-            assert send("second") == STORED
+            # kafka-python repeats the first error from then on.
+            assert send("second") == STORED | {"kafka-python": "MessageSizeTooLargeError(None)"}
 
 
 def test_after_an_unclean_election_of_an_empty_replica(either_kind, commands, tmp_path):

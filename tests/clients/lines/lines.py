@@ -15,8 +15,8 @@ def with_librdkafka(bootstrap, topic):
         errors = []
         producer.produce(topic, value, on_delivery=lambda error, _: errors.append(error))
         producer.flush()
-        if errors != [None]:
-            raise OSError(*map(str, errors))
+        if errors[0] is not None:
+            raise confluent_kafka.KafkaException(errors[0])
 
     return send
 
@@ -38,7 +38,7 @@ def with_aiokafka(bootstrap, topic):
 
 
 CLIENTS = {"librdkafka": with_librdkafka, "kafka-python": with_kafka_python, "aiokafka": with_aiokafka}
-ERRORS = (OSError, confluent_kafka.KafkaException, kafka.errors.KafkaError, aiokafka.errors.KafkaError)
+ERRORS = (confluent_kafka.KafkaException, kafka.errors.KafkaError, aiokafka.errors.KafkaError)
 
 if __name__ == "__main__":
     send = CLIENTS[sys.argv[1]](*sys.argv[2:])
