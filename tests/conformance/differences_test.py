@@ -105,8 +105,13 @@ def test_the_partitions_of_a_share_session_take_turns(node, kafka_libs, partitio
         answer = a.fetch(Topics=topics, MaxRecords=1, ShareAcquireMode=1)
         for _ in range(commits):  # each raises the session's epoch
             assert a.ask("ShareAcknowledge", Topics=[])["ErrorCode"] == 0
-        return [one["PartitionIndex"] for topic in answer["Responses"] for one in topic["Partitions"]
-                if one["AcquiredRecords"]]
+        return [
+            one["PartitionIndex"]
+            for topic in answer["Responses"]
+            for one in topic["Partitions"]
+            if one["AcquiredRecords"]
+        ]
+
     loaded = set()
     wait_until(lambda: loaded.update(served()) or len(loaded) == partitions, "each partition has delivered")
     assert sorted(index for _ in range(partitions) for index in served()) == list(range(partitions))

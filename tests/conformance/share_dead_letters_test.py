@@ -26,8 +26,10 @@ def test_a_reject_and_the_last_delivery_give_a_letter(broker, copies):
     assert a.take((0, 3, ACCEPT, REJECT, GAP, RELEASE)) == [(3, 3, 2)]
     assert a.acknowledge((3, 3, RELEASE)) == 0
     copy = (b"k", b"order") if copies else (None, None)
-    assert sorted(queue.letters()) == [Letter(0, *copy, queue.broker_headers(1, 1, REJECTED)),
-                                       Letter(0, *copy, queue.broker_headers(3, 2, EXCEEDED))]
+    assert sorted(queue.letters()) == [
+        Letter(0, *copy, queue.broker_headers(1, 1, REJECTED)),
+        Letter(0, *copy, queue.broker_headers(3, 2, EXCEEDED)),
+    ]
 
 
 def test_a_copy_keeps_the_records_own_headers(broker):
@@ -47,8 +49,9 @@ def test_a_large_compressed_batch_gets_all_its_letters(broker):
     a = queue.worker("a")
     assert a.take(BatchSize=2000) == [(0, 1199, 1)]
     assert a.acknowledge((0, 1199, REJECT)) == 0
-    assert queue.letters() == [Letter(0, b"k" * 100, b"order", queue.broker_headers(offset, 1, REJECTED))
-                               for offset in range(1200)]
+    assert queue.letters() == [
+        Letter(0, b"k" * 100, b"order", queue.broker_headers(offset, 1, REJECTED)) for offset in range(1200)
+    ]
 
 
 def test_a_record_is_archived_although_its_letter_is_refused(broker):
@@ -64,14 +67,27 @@ def test_whoever_loads_archiving_records_writes_their_letters(broker):
     queue = DeadLetterQueue(broker)
     queue.write(3)
     a = queue.worker("a")
-    state_epoch = queue.ask("ReadShareGroupStateSummary", 0, Topics=[
-        {"TopicId": queue.id, "Partitions": [{"Partition": 0}]}])["Results"][0]["Partitions"][0]["StateEpoch"]
-    batches = [{"FirstOffset": offset, "LastOffset": offset, "DeliveryState": ARCHIVING, "DeliveryCount": count}
-               for offset, count in ((0, 1), (1, 5))]
-    written = queue.ask("WriteShareGroupState", 0, Topics=[{"TopicId": queue.id, "Partitions": [
-        {"Partition": 0, "StateEpoch": state_epoch, "StartOffset": 0, "StateBatches": batches}]}])
+    state_epoch = queue.ask(
+        "ReadShareGroupStateSummary", 0, Topics=[{"TopicId": queue.id, "Partitions": [{"Partition": 0}]}]
+    )["Results"][0]["Partitions"][0]["StateEpoch"]
+    batches = [
+        {"FirstOffset": offset, "LastOffset": offset, "DeliveryState": ARCHIVING, "DeliveryCount": count}
+        for offset, count in ((0, 1), (1, 5))
+    ]
+    written = queue.ask(
+        "WriteShareGroupState",
+        0,
+        Topics=[
+            {
+                "TopicId": queue.id,
+                "Partitions": [{"Partition": 0, "StateEpoch": state_epoch, "StartOffset": 0, "StateBatches": batches}],
+            }
+        ],
+    )
     assert written["Results"][0]["Partitions"][0]["ErrorCode"] == 0
     assert a.take() == [(2, 2, 1)]
     assert a.acknowledge((2, 2, ACCEPT)) == 0
-    assert sorted(letter.headers for letter in queue.letters()) == [queue.broker_headers(0, 1, REJECTED),
-                                                                    queue.broker_headers(1, 5, EXCEEDED)]
+    assert sorted(letter.headers for letter in queue.letters()) == [
+        queue.broker_headers(0, 1, REJECTED),
+        queue.broker_headers(1, 5, EXCEEDED),
+    ]

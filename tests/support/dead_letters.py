@@ -23,25 +23,42 @@ class Letter(NamedTuple):
 class DeadLetterQueue(Queue):
     def __init__(self, node, partitions=1, letter_partitions=1, copies=True, accepts=True, **configs):
         self.letter_topic, self.letter_partitions = "dlq." + uuid.uuid4().hex[:8], letter_partitions
-        create_topic(node.bootstrap, self.letter_topic, letter_partitions,
-                     errors_deadletterqueue_group_enable=str(accepts).lower())
-        super().__init__(node, partitions, **configs, errors_deadletterqueue_copy_record_enable=str(copies).lower(),
-                         errors_deadletterqueue_topic_name=self.letter_topic)
+        create_topic(
+            node.bootstrap,
+            self.letter_topic,
+            letter_partitions,
+            errors_deadletterqueue_group_enable=str(accepts).lower(),
+        )
+        super().__init__(
+            node,
+            partitions,
+            **configs,
+            errors_deadletterqueue_copy_record_enable=str(copies).lower(),
+            errors_deadletterqueue_topic_name=self.letter_topic,
+        )
 
     def broker_headers(self, offset, count, message, partition=0):
         """The headers that the broker adds to a letter, in their order."""
-        values = {"topic": self.topic, "partition": partition, "offset": offset, "group": self.group,
-                  "delivery.count": count, "message": message}
+        values = {
+            "topic": self.topic,
+            "partition": partition,
+            "offset": offset,
+            "group": self.group,
+            "delivery.count": count,
+            "message": message,
+        }
         return [(PREFIX + name, str(value).encode()) for name, value in values.items()]
 
     def letters(self):
         """Returns all letters, once the group has finished every record."""
         wait_until(lambda: all(lag == 0 for _, lag in self.offsets()), "the group has no lag", 60)
-        consumer = Consumer({"bootstrap.servers": self.node.bootstrap, "group.id": "unused",
-                             "enable.auto.commit": False})
+        consumer = Consumer(
+            {"bootstrap.servers": self.node.bootstrap, "group.id": "unused", "enable.auto.commit": False}
+        )
         try:
-            places = [TopicPartition(self.letter_topic, index, OFFSET_BEGINNING)
-                      for index in range(self.letter_partitions)]
+            places = [
+                TopicPartition(self.letter_topic, index, OFFSET_BEGINNING) for index in range(self.letter_partitions)
+            ]
             count = sum(consumer.get_watermark_offsets(place, 30)[1] for place in places)
             consumer.assign(places)
             messages = consumer.consume(count, 30) if count else []
