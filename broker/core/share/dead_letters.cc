@@ -73,12 +73,10 @@ class DeadLetterPacker {
   // Adds the next letter with a copy of `record`, or ends the batch if it is full.
   void add(const RecordView& record) {
     const DeadLetter& letter = left_.front();
-    const std::array<std::string, 6> values = {std::string(terms_.source_topic),
-                                               std::to_string(terms_.source_partition),
-                                               std::to_string(letter.offset),
-                                               std::string(terms_.group_id),
-                                               std::to_string(letter.delivery_count),
-                                               dead_letter_message(letter.cause)};
+    const std::array<std::string, 6> values = {
+        std::string(terms_.source_topic),      std::to_string(terms_.source_partition),
+        std::to_string(letter.offset),         std::string(terms_.group_id),
+        std::to_string(letter.delivery_count), dead_letter_message(letter.cause)};
     // A record that was a dead letter before loses the headers of that time.
     std::vector<RecordHeader> headers = record.headers.to_vector();
     std::erase_if(headers, [](const RecordHeader& header) {

@@ -278,8 +278,8 @@ bool refuses_to_renew_a_lock(Trial& trial) {
 }
 
 // Rejects a record after the change. Returns the batches in the dead-letter topic.
-Bytes dead_letters_after_change(Trial& trial, const std::string& topic,
-                                const ConfigMap& group = {}, bool creates_topic = true) {
+Bytes dead_letters_after_change(Trial& trial, const std::string& topic, const ConfigMap& group = {},
+                                bool creates_topic = true) {
   ShareConsumer consumer(trial);
   require(!creates_topic ||
               trial.script().create_topic(topic, {{"errors.deadletterqueue.group.enable", "true"}}),
