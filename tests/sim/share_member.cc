@@ -236,7 +236,7 @@ void SimShareMember::take(int32_t broker, const ShareFetchResponse::PartitionDat
                                             epoch == session.leader_epochs[index] ? epoch : -1,
                                             session.asked_us};
       history_.delivered(delivery);
-      session.turns.delivered(delivery);
+      longest_wait_ = std::max(longest_wait_, session.turns.delivered(delivery));
       if (session.partitions.contains(index)) {  // a replayed request may have added others
         session.held.emplace_back(delivery, verdict_on(offset));
       }

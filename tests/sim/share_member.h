@@ -27,6 +27,8 @@ class SimShareMember : public SimClient {
   void start();
   void stay() { restless_ = false; }  // from now on it accepts everything at once
   bool is_assigned(int32_t partition) const { return assigned_.contains(partition); }
+  // The most deliveries for which the rule "partitions take turns" has seen a record wait.
+  size_t longest_wait() const { return longest_wait_; }
 
  private:
   struct Session {
@@ -58,6 +60,7 @@ class SimShareMember : public SimClient {
   std::set<int32_t> assigned_;
   std::map<int32_t, Session> sessions_;  // by broker
   bool restless_ = true;
+  size_t longest_wait_ = 0;
 };
 
 }  // namespace kafka::sim

@@ -3,7 +3,8 @@
 //
 // A member cannot see what is available, but it can tell afterwards. It may receive a batch, and
 // acquire only a part. If it later gets the next record of that batch with the delivery count 1, from
-// the same leader, then that record was available all the time.
+// the same leader, then that record was available all the time. So the rule misses a partition that
+// starves from the start, or between two batches. share_turns_test.cc arranges what it can see.
 #pragma once
 
 #include <algorithm>
@@ -32,19 +33,24 @@ class ShareTurns {
   // The partition has returned an error, or has left the session.
   void forget(int32_t partition) { waiting_.erase(partition); }
 
-  void delivered(const ShareHistory::Delivery& delivery) {
+  // Returns for how many deliveries the record has surely waited, with this one; 0 if that is unknown.
+  size_t delivered(const ShareHistory::Delivery& delivery) {
     const auto found = waiting_.extract(delivery.partition);
     if (!found || delivery.count != 1 || delivery.leader_epoch < 0) {
-      return;
+      return 0;
     }
     const Waiting& since = found.mapped();
-    if (since.offset == delivery.offset && since.leader_epoch == delivery.leader_epoch &&
-        deliveries_ - since.delivery > partitions_max_) {
+    if (since.offset != delivery.offset || since.leader_epoch != delivery.leader_epoch) {
+      return 0;
+    }
+    const size_t waited = deliveries_ - since.delivery;
+    if (waited > partitions_max_) {
       throw Violation("partitions take turns",
                       "offset " + std::to_string(delivery.offset) + " of partition " +
                           std::to_string(delivery.partition) + " has waited for " +
-                          std::to_string(deliveries_ - since.delivery) + " deliveries");
+                          std::to_string(waited) + " deliveries");
     }
+    return waited;
   }
 
  private:
