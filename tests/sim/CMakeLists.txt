@@ -1,5 +1,5 @@
 # kraftlab-sim: the simulation of whole clusters (README.md).
-set(simulation_tests simulation_test.cc)
+set(simulation_tests simulation_test.cc share_turns_test.cc script_fixture.cc)
 set(settings_tests extreme_settings_test.cc timed_settings_test.cc waiting_calls_test.cc
     dynamic_settings_test.cc full_metadata_disk_test.cc failover_test.cc dead_letters_test.cc
     script_fixture.cc workload_fixture.cc)
