@@ -40,11 +40,26 @@ public final class QuotaStandIns {
   }
 
   static ConnectionQuotas connectionQuotas(Node node) {
-    return StandIn.of(ConnectionQuotas.class).answers("connectionRateForIp", call -> {
-      String address = call.<InetAddress>getArgument(0).getHostAddress();
-      var entities = List.of(Map.of(IP, address), Collections.<String, String>singletonMap(IP, null));
-      return first(node, entities, "connection_creation_rate").map(Double::intValue).orElse(Integer.MAX_VALUE);
-    }).build();
+    return StandIn.of(ConnectionQuotas.class)
+        .answers("connectionRateForIp", call -> {
+          String address = call.<InetAddress>getArgument(0).getHostAddress();
+          var entities = List.of(Map.of(IP, address), Collections.<String, String>singletonMap(IP, null));
+          return first(node, entities, "connection_creation_rate").map(Double::intValue).orElse(Integer.MAX_VALUE);
+        })
+        .answers("maxConnectionsPerIpOverrideForIp",
+            call -> scala.Option.apply(connectionsOverride(node, call.getArgument(0)).orElse(null)))
+        .answers("maxConnectionsPerIpForIp", call -> connectionsOverride(node, call.getArgument(0))
+            .orElseGet(() -> node.metadata().withDynamicSettings(node.config()).getInt("max.connections.per.ip")))
+        .build();
+  }
+
+  private static Optional<Integer> connectionsOverride(Node node, InetAddress address) {
+    String list = node.metadata().withDynamicSettings(node.config()).getString("max.connections.per.ip.overrides");
+    return Arrays.stream(list.split(","))
+        .map(entry -> entry.trim().split(":"))
+        .filter(entry -> entry[0].equals(address.getHostAddress()) || entry[0].equals(address.getHostName()))
+        .map(entry -> Integer.valueOf(entry[1]))
+        .findFirst();
   }
 
   private static ReplicationQuotaManager throttle(Node node, String setting) {
