@@ -2,15 +2,14 @@
 
 #include <algorithm>
 #include <optional>
-#include <tuple>
+#include <vector>
 
 #include "broker/base/text.h"
 #include "labs/19_queue/orders.h"
 #include "labs/19_queue/setup.h"
+#include "labs/grader/model/dead_letter_view.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/grader/verdict/check.h"
-#include "protocol/api/01_fetch.h"
-#include "protocol/record_batch.h"
 
 namespace kraftlab {
 namespace {
@@ -76,10 +75,8 @@ Finding letters_are_stored(const Model& model, const std::vector<QueuedOrder>& o
   const auto read = std::ranges::find_last_if(model.fetches, [](const Fetch& fetch) {
     return fetch.topic == queue_letters_topic && !fetch.by_program();
   });
-  const auto response =
-      read.empty() ? std::nullopt
-                   : response_in<kafka::FetchResponse>(model.exchanges.at(read.front().frame - 1));
-  const auto letters = response ? queue_letters_in(*response) : std::vector<QueueLetter>();
+  const auto letters =
+      read.empty() ? std::vector<QueueLetter>() : queue_letters_of(model, read.front());
   for (const QueuedOrder& order : orders) {
     if (std::ranges::count(letters, order.value, &QueueLetter::value) == 0) {
       return not_reached(expected, msg("the group's settings are correct, but the broker wrote no "
@@ -94,25 +91,6 @@ Finding letters_are_stored(const Model& model, const std::vector<QueuedOrder>& o
 }
 
 }  // namespace
-
-std::vector<QueueLetter> queue_letters_in(const kafka::FetchResponse& response) {
-  std::vector<QueueLetter> letters;
-  const auto take = [&](const kafka::RecordView& record) {
-    std::map<std::string_view, std::string> headers;
-    for (const kafka::RecordHeader& header : record.headers.to_vector()) {
-      headers[header.key] = kafka::text_of(header.value.value_or(kafka::BytesView()));
-    }
-    letters.push_back({headers["__dlq.errors.offset"], headers["__dlq.errors.delivery.count"],
-                       std::string(kafka::text_of(record.value.value_or(kafka::BytesView())))});
-  };
-  for (const auto& topic : response.responses) {
-    for (const auto& partition : topic.partitions) {
-      // A response may end inside a batch. The batches before that one count.
-      std::ignore = kafka::for_each_record(partition.records.bytes, take);
-    }
-  }
-  return letters;
-}
 
 std::set<std::string> offsets_due_for_letters(const Model& model) {
   std::set<std::string> offsets;

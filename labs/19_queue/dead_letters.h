@@ -5,25 +5,11 @@
 
 #include <set>
 #include <string>
-#include <vector>
 
 #include "labs/grader/model/model.h"
 #include "labs/grader/verdict/verdict.h"
 
-namespace kafka {
-struct FetchResponse;
-}
-
 namespace kraftlab {
-
-// The offset and the count are the texts of the letter's headers.
-struct QueueLetter {
-  std::string source_offset;
-  std::string delivery_count;
-  std::string value;
-};
-
-std::vector<QueueLetter> queue_letters_in(const kafka::FetchResponse& response);
 
 // Returns the offsets of the orders that were rejected while dlq.orders was the group's topic.
 std::set<std::string> offsets_due_for_letters(const Model& model);

@@ -4,6 +4,7 @@
 
 #include "labs/19_queue/dead_letters.h"
 #include "labs/19_queue/setup.h"
+#include "labs/grader/model/dead_letter_view.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/grader/verdict/check.h"

@@ -36,8 +36,8 @@ MAIN_FILES = {
 
 @each_client_lab
 def test_no_rule_decodes_a_request(folder, lab):
-    """Lab 20's fixture is no rule: it sends requests of its own, as an administrator and as an intruder."""
-    clients = {"intruder.cc", "run_security.cc"} if lab["id"] == "20" else set()
+    """The fixtures of labs 19 and 20 are no rules: they send requests of their own."""
+    clients = {"19": {"letter_reader.cc"}, "20": {"intruder.cc", "run_security.cc"}}.get(lab["id"], set())
     assert {file.name for file in folder.glob("*.[ch]*") if "protocol/api/" in file.read_text()} == clients
 
 
