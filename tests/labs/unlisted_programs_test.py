@@ -213,7 +213,7 @@ for order in lines("inside.txt") + lines("outside.txt") if place == "outside" el
     producer.produce("orders", order)
 producer.flush()
 """, [("compose.yml", COMPOSE.read_text())])
-    expect_fail(verdict, "03.6", "another program sent them")
+    expect_fail(verdict, "03.6", "another program sent orders of inside")
 
 
 def test_a_socket_for_both_kinds_of_addresses_sees_the_names_as_well(tmp_path):
