@@ -21,7 +21,7 @@ if(NOT CMAKE_CXX_COMPILER AND "$ENV{CXX}" STREQUAL "")
   set(ENV{CXX} "${compiler}")  # if it is empty, CMake takes the system's compiler, which the check below refuses
 endif()
 string(APPEND CMAKE_CXX_FLAGS_INIT " $ENV{CPPFLAGS}")  # CMake itself reads only CXXFLAGS
-project(kraftlab VERSION 0.10.0 LANGUAGES C CXX)
+project(kraftlab VERSION 0.11.0 LANGUAGES C CXX)
 lab_check(_check-compiler ${CMAKE_CXX_COMPILER} "${CMAKE_CXX_COMPILER_ARG1}")
 
 if(NOT CMAKE_BUILD_TYPE)

@@ -7,7 +7,7 @@
 # The checkout is mounted, so work/ and .lab/ (progress, evidence) are on your machine. The build
 # is kept in a volume, which `docker compose -f compose/workbench.yml down -v` deletes.
 x-container: &container
-  image: kraftlab-workbench:0.10.0
+  image: kraftlab-workbench:0.11.0
   pull_policy: never  # The image is in no registry. Compose builds it if it is missing.
   build:
     context: ..

@@ -6,7 +6,7 @@
 # From other containers: kafka1:9092, kafka2:9092, kafka3:9092. From this machine: localhost:9092,
 # localhost:9093, localhost:9094. Controllers listen on 9093 inside. Console: http://localhost:8088. Kafdrop: http://localhost:9000
 x-node: &node
-  image: kraftlab:0.10.0
+  image: kraftlab:0.11.0
   pull_policy: never  # The image is in no registry. `up` builds it if it is missing.
 
 # Only one service builds each tag, because simultaneous builds of one tag can fail.

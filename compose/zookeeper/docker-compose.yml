@@ -8,7 +8,7 @@
 # From other containers: kafka1:9092, kafka2:9092, zookeeper:2181. From this machine: localhost:9093 (kafka1),
 # localhost:9094 (kafka2) and localhost:2181. Console: http://localhost:8088. Kafdrop: http://localhost:9000
 x-node: &node
-  image: kraftlab:0.10.0
+  image: kraftlab:0.11.0
   pull_policy: never  # The image is in no registry. `up` builds it if it is missing.
 
 # Only one service builds each tag, because simultaneous builds of one tag can fail.

@@ -10,4 +10,4 @@ from kraftlab.program import KraftlabError
 from kraftlab.recording import Record, Request
 
 __all__ = ["Cluster", "KraftlabError", "Record", "Request", "ServiceFailedError", "Topic"]
-__version__ = "0.10.0"  # This must match the version in CMakeLists.txt.
+__version__ = "0.11.0"  # This must match the version in CMakeLists.txt.
