@@ -45,6 +45,29 @@ def button(page, name):
     return page.get_by_role("button", name=name, exact=True).first
 
 
+# The page loads twice, and the second load fails before the first one gets its response.
+OVERTAKEN_LOAD = """async () => {
+  const drawn = () => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+  const first = Promise.withResolvers();
+  const responses = [first.promise, new Response('the test has an outage', { status: 503 })];
+  const real = fetch;
+  window.fetch = async (path, options) =>
+    path.startsWith('/api/labs?') ? responses.shift() ?? new Promise(() => {}) : real(path, options);
+  dispatchEvent(new Event('focus'));
+  dispatchEvent(new Event('focus'));
+  while (!document.querySelector('.error-bar')) await drawn();
+  first.resolve({ ok: true, json: async () => ({}) });
+  await drawn();
+}"""
+
+
+def test_an_earlier_response_does_not_hide_an_error(course, page):
+    page.goto(f"{course.address}/labs?token={course.token}")
+    expect(page.get_by_role("link", name=re.compile("A producer and a consumer")).first).to_be_visible()
+    page.evaluate(OVERTAKEN_LOAD)
+    assert "the test has an outage" in page.get_by_role("banner").locator("..").inner_text()
+
+
 def tab_to(page, target):
     expect(target).to_be_visible()
     for _ in range(60):

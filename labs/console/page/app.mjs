@@ -31,6 +31,8 @@ class App {
     this.error = null;
     this.needsToken = false;
     this.failed = null;  // what failed, if it will be tried again
+    this.tried = 0;  // counts the calls of try()
+    this.failedTry = 0;  // the call whose error is shown
     this.opened = 0;
     this.help = null;  // the dialog with the keys, while it is open
     this.isWaiting = false;
@@ -173,14 +175,16 @@ class App {
   }
 
   // Runs something that asks the server, and says what went wrong: until the next order, or, for what
-  // is `repeated`, until that works again.
+  // is `repeated`, until that works again. Work that began before the failure does not show that.
   async try(work, repeated = null) {
+    const turn = ++this.tried;
     try {
       if (!repeated) this.fail(null);
       const answer = await work();
-      if (repeated && this.failed === repeated) this.fail(null);
+      if (repeated && this.failed === repeated && turn > this.failedTry) this.fail(null);
       return answer;
     } catch (error) {
+      this.failedTry = turn;
       this.fail(error, repeated);
       return undefined;
     }
