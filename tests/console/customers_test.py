@@ -125,6 +125,7 @@ def test_a_killed_leader_loses_orders_with_acks_1_and_none_with_acks_all(shop):
 def test_two_brokers_lose_orders_too_and_with_the_slow_failover_a_dead_node_stays_the_leader(composed_shop):
     shop = composed_shop
     assert any(shop.survive_a_kill("1")["lost"] > 0 for _ in range(4))
+    assert shop.console.json("GET", "/api/failover") == {"slow": False}
     shop.region.get_by_label("slow failover").check()
     wait_until(lambda: shop.console.json("GET", "/api/failover")["slow"], "the switch is set")
     shop.start("all")

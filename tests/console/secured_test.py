@@ -11,7 +11,7 @@ from real_console import RealConsole
 
 from support import nodes, own_tools, security
 from support.clusters import wait_until
-from support.consoles import Console
+from support.consoles import Console, Requests
 from support.folders import BUILD
 
 
@@ -161,6 +161,7 @@ def test_login_with_few_rights_sees_its_partitions_and_is_told_what_it_lacks(tmp
             page.goto(f"{console.address}/cluster")
             expect(page.get_by_role("row", name="orders[0]")).to_contain_text("leader end offset 0")
             expect(page.get_by_role("region", name="Quorum")).to_contain_text("The console has no access")
+            assert Requests(console.address).json("GET", "/api/failover") == {"slow": None}
             page.goto(f"{console.address}/t/orders/config")
             page.get_by_role("button", name="Edit cleanup.policy").click()
             page.get_by_role("button", name="Save").click()

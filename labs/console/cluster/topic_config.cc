@@ -150,7 +150,7 @@ void set_for_cluster(KafkaCalls& client, const char* name,
 json describe_failover(KafkaCalls& client) {
   const auto setting =
       broker_setting(client, client.metadata(std::vector<std::string>()), fast_failover_setting);
-  return {{"slow", setting && setting->value == "false"}};
+  return {{"slow", setting ? json(setting->value == "false") : json()}};
 }
 
 json change_failover(KafkaCalls& client, const json& wanted) {
