@@ -112,14 +112,16 @@ Finding judge_queue_letters(const Model& model, bool is_over) {
     return not_reached(expected);
   }
   // A run asks for dead letters only if its data has a topic for them.
-  const bool has_topic = !model.run.list(dead_letter_list).empty();
+  if (model.run.list(dead_letter_list).empty()) {
+    return pass_with(expected, {}, *orders.back().settlement());
+  }
   for (const QueuedOrder& order : orders) {
-    if (auto failure = missing_letter_setting(model, order, expected); failure && has_topic) {
+    if (auto failure = missing_letter_setting(model, order, expected)) {
       return fail_with(std::move(*failure), true);
     }
   }
-  return has_topic && model.end ? letters_are_stored(model, orders, expected)
-                                : pass_with(expected, {}, *orders.back().settlement());
+  return model.end ? letters_are_stored(model, orders, expected)
+                   : pass_with(expected, {}, *orders.back().settlement());
 }
 
 }  // namespace kraftlab

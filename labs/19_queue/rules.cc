@@ -349,10 +349,11 @@ constexpr Rule lab_rules[] = {
            "least once. The broker refuses the late ACCEPT with INVALID_RECORD_STATE."),
      all_orders_are_done},
     {"19.7", msgid("the broker keeps dead letters"),
-     msgid("the group did not have the task's settings"),
+     msgid("a setting of the group was missing or wrong"),
      msgid("A share group can name a dead-letter topic. The broker then writes a record\n"
            "there for each REJECT, and for each record that reaches the delivery limit. The\n"
-           "rule reads the group's settings at each REJECT, and at the end the letters."),
+           "rule checks the group's settings at each REJECT. After the run, it reads the\n"
+           "dead letters."),
      broker_keeps_letters},
     {"19.8", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
