@@ -123,21 +123,16 @@ HandedIn judge_evidence(const fs::path& file) {
         std::move(row), "INCONCLUSIVE",
         fmt::format("{}; its stored verdict is {}", unknown_version_note, name(verdict.outcome)));
   }
-  // A file of release 0.1 or 0.2 contains no outcome. Today's rules can confirm its pass, but a
-  // failure may only mean that they ask for more.
-  if (origin == Origin::EarlierVersion && !verdict.is_stored &&
-      judge(*history, "").outcome == Outcome::Pass) {
+  if (origin == Origin::EarlierVersion && !verdict.is_stored && verdict.outcome == Outcome::Pass) {
     row.verdict = name(Outcome::Pass);
     row.graded_by = verdict.lab_version;
-    row.notes.push_back(fmt::format(
-        "version {} of the lab recorded this run, and stored no verdict; it meets today's rules, "
-        "but nothing checks its data; to be sure, use --secret-seed",
-        verdict.lab_version));
+    row.notes.emplace_back(unchecked_pass_note(verdict));
     return row;
   }
   if (verdict.is_stored) {
     row.graded_by = verdict.lab_version;
-    row.notes.push_back(fmt::format("{}; {}", verdict.graded_by().english(), stored_verdict_note));
+    row.notes.push_back(
+        fmt::format("{}; {}", verdict.graded_by().english(), unchecked_pass_note(verdict)));
   }
   row.verdict = name(verdict.outcome);
   if (const Finding* finding = verdict.decisive(); finding != nullptr) {

@@ -262,8 +262,9 @@ int verify_run(const Places& places, const std::string& file, const GradeOptions
                   options.json);
   }
   const Origin origin = origin_of(*history);
+  const auto verdict = [&] { return judge_recorded(*history, *evidence, ""); };
   if (origin == Origin::OtherData) {
-    return refuse(judge_recorded(*history, *evidence, "").trouble.english(), options.json);
+    return refuse(verdict().trouble.english(), options.json);
   }
   if (condition == Condition::Unsealed) {
     print_error(unsealed_note);
@@ -273,7 +274,7 @@ int verify_run(const Places& places, const std::string& file, const GradeOptions
     print_error(unknown_version_note);
     judged = exit_status(Outcome::Inconclusive);
   } else if (origin == Origin::EarlierVersion && judged == exit_status(Outcome::Pass)) {
-    print_error(stored_verdict_note);
+    print_error(unchecked_pass_note(verdict()));
   }
   const bool is_same_task = origin == Origin::SameTask;
   if (!options.seed || (is_same_task && judged == exit_status(Outcome::Inconclusive))) {

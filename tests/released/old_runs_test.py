@@ -42,8 +42,13 @@ def is_judged_again(release, run):
     return recorded_version(release, run) == current_version(run[:2])
 
 
+def passes_only_today(release, run):
+    """This run stored no outcome. It failed only for a wrong prediction, which fails no lab today."""
+    return release.commit == FIRST_RELEASE and release.verdicts[run].get("rule") == "15.3"
+
+
 def outcome_today(release, run):
-    outcome = release.verdicts[run]["outcome"]
+    outcome = "PASS" if passes_only_today(release, run) else release.verdicts[run]["outcome"]
     is_lost = release.commit == FIRST_RELEASE and outcome == "FAIL" and not is_judged_again(release, run)
     return "INCONCLUSIVE" if is_lost else outcome
 
@@ -51,6 +56,9 @@ def outcome_today(release, run):
 def assert_is_stored_verdict(shown, release, run):
     if outcome_today(release, run) == "INCONCLUSIVE":
         assert (shown["trouble"], shown["findings"], shown["graded_by"]) == (NO_VERDICT, [], "")
+        return
+    if passes_only_today(release, run):
+        assert shown["findings"] and shown["graded_by"] == ""
         return
     assert shown["graded_by"].startswith(f"graded by version {recorded_version(release, run)} of the lab")
     if release.commit == FIRST_RELEASE:
@@ -124,6 +132,16 @@ def test_a_class_keeps_its_outcomes_and_has_no_forger(release):
         else:
             graded_by = f"graded by version {recorded_version(release, runs[lab])} of the lab"
             assert row["verdict"] == "PASS" and row["notes"].startswith(graded_by), row
+
+
+@pytest.mark.parametrize("commit", STILL_RIGHT)
+def test_one_file_gets_the_verdict_that_it_has_in_a_class(commit, unpack):
+    release = unpack(commit)
+    files = {file.name[:2]: file for file in (release.folder / "class").rglob("*.evidence")}
+    for lab in STILL_RIGHT[commit]:
+        done = release.checkout.lab("verify", files[lab], "--json")
+        assert (done.returncode, json.loads(done.stdout)["outcome"]) == (0, "PASS"), done
+        assert "it meets today's rules, but nothing checks its data" in done.stderr
 
 
 @pytest.mark.parametrize("commit", STILL_RIGHT)

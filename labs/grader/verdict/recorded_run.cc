@@ -82,6 +82,14 @@ Verdict judge_recorded(const History& history, const std::filesystem::path& file
   const Origin origin = origin_of(history);
   const auto stored = origin == Origin::OtherData ? std::nullopt : stored_verdict(history, file);
   const std::string recorded_outcome(stored ? name(stored->outcome) : "");
+  if (origin == Origin::EarlierVersion && !stored) {
+    // A file of release 0.1 or 0.2 contains no outcome. Today's rules can confirm its pass, but a
+    // failure may only mean that they ask for more.
+    if (Verdict judged = judge(history, run_id); judged.outcome == Outcome::Pass) {
+      judged.lab_version = lab_version_of(history);
+      return judged;
+    }
+  }
   if (origin == Origin::SameTask) {
     Verdict judged = judge(history, run_id);
     judged.recorded_outcome = recorded_outcome;
@@ -106,6 +114,13 @@ Verdict judge_recorded(const History& history, const std::filesystem::path& file
   const LabCode* lab = find_lab(verdict.lab);
   verdict.has_plain_picture = lab != nullptr && lab->has_plain_picture;
   return verdict;
+}
+
+std::string_view unchecked_pass_note(const Verdict& verdict) {
+  return verdict.is_stored
+             ? "nothing checks a stored verdict against its run; to be sure, use --secret-seed"
+             : "an earlier version of the lab recorded this run, and stored no verdict; it meets "
+               "today's rules, but nothing checks its data; to be sure, use --secret-seed";
 }
 
 Message correction_of(const Verdict& verdict) {

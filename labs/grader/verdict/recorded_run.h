@@ -1,7 +1,8 @@
 // The verdict on an evidence file, which any version of a lab may have recorded.
 //
 // A lab has one set of rules, and they rely on the data that its current version makes. So only a
-// run of that version is judged again. Any other run shows the verdict that it stored.
+// run of that version is judged again. Any other run shows the verdict that it stored. An earlier
+// run that stored none passes if it meets today's rules.
 #pragma once
 
 #include <filesystem>
@@ -24,9 +25,6 @@ enum class Origin {
   OtherData,
 };
 
-// For a teacher. Whoever edits a file's version and seals it again can give it any stored verdict.
-inline constexpr std::string_view stored_verdict_note =
-    "nothing checks a stored verdict against its run; to be sure, use --secret-seed";
 inline constexpr std::string_view unknown_version_note =
     "a later version of the lab recorded this run, or this installation does not have the lab; "
     "update kraftlab or the lab to judge it";
@@ -37,6 +35,10 @@ Origin origin_of(const History& history);
 // releases kept their verdicts beside it.
 Verdict judge_recorded(const History& history, const std::filesystem::path& file,
                        std::string run_id);
+
+// Warns a teacher about a run of an earlier version. Whoever edits a file's version and seals it
+// again can give it any data, and any stored verdict.
+std::string_view unchecked_pass_note(const Verdict& verdict);
 
 // Returns a sentence if today's rules give the run another outcome than it once got, and otherwise
 // an empty message.
