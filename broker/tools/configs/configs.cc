@@ -15,6 +15,7 @@
 #include "broker/tools/configs/entities.h"
 #include "broker/tools/configs/quotas.h"
 #include "broker/tools/configs/scram_users.h"
+#include "broker/tools/groups/group_admin.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/32_describe_configs.h"
 #include "protocol/api/44_incremental_alter_configs.h"
@@ -95,6 +96,16 @@ ToolResult<std::vector<std::string>> resource_names(AdminClient& client, ConfigR
   return names;
 }
 
+// The broker lists only those groups as resources that have settings, so this adds the others.
+ToolResult<std::vector<std::string>> group_names(AdminClient& client) {
+  auto names = TRY(resource_names(client, ConfigResourceType::Group));
+  const auto groups = TRY(list_all_groups(client, {}, {}));
+  std::ranges::transform(groups, std::back_inserter(names), &GroupListing::id);
+  std::ranges::sort(names);
+  names.erase(std::ranges::unique(names).begin(), names.end());
+  return names;
+}
+
 // All things of a kind, for --entity-type without a name.
 ToolResult<std::vector<std::string>> all_names(AdminClient& client, const std::string& type) {
   std::vector<std::string> names;
@@ -113,7 +124,7 @@ ToolResult<std::vector<std::string>> all_names(AdminClient& client, const std::s
     }
     return names;
   }
-  return resource_names(client, resource_type(type));
+  return type == "groups" ? group_names(client) : resource_names(client, resource_type(type));
 }
 
 // What is said of a thing that is not there and has no settings either; nullopt when it is.
@@ -136,8 +147,11 @@ ToolResult<std::optional<std::string>> absence(AdminClient& client, const Config
     return live.empty() ? std::optional(sentence) : std::nullopt;
   }
   auto names = TRY(resource_names(client, resource_type(entity.type)));
-  const bool known = std::ranges::find(names, *entity.name) != names.end();
-  return known ? std::nullopt : std::optional(sentence);
+  // Listing the groups needs every broker, so a group that has settings does not wait for that.
+  if (entity.type == "groups" && !std::ranges::contains(names, *entity.name)) {
+    names = TRY(group_names(client));
+  }
+  return std::ranges::contains(names, *entity.name) ? std::nullopt : std::optional(sentence);
 }
 
 ToolResult<ConfigEntries> describe_configs(AdminClient& client, const ConfigEntity& entity) {
