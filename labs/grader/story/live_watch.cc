@@ -60,9 +60,12 @@ LiveWatch::Place LiveWatch::beginning(const Parts& parts) const {
 
 // What was written to the part since the last time. A part that was deleted meanwhile has nothing.
 void LiveWatch::read(Place& place, std::vector<evidence::Entry>& into) const {
-  std::ifstream in(folder_ / to_string(place.part), std::ios::binary);
-  in.seekg(static_cast<std::streamoff>(place.offset));
-  const std::string bytes{std::istreambuf_iterator<char>(in), {}};
+  std::ifstream in(folder_ / to_string(place.part), std::ios::binary | std::ios::ate);
+  const auto from = static_cast<std::streamoff>(place.offset);
+  const auto length = std::max<std::streamoff>(in.tellg() - from, 0);
+  // A part has megabytes, and an iterator would cost the quick build several calls for each byte.
+  std::string bytes(static_cast<size_t>(length), '\0');
+  bytes.resize(static_cast<size_t>(in.seekg(from).read(bytes.data(), length).gcount()));
   std::string_view unread = bytes;
   if (place.offset == 0) {
     if (!unread.starts_with(evidence::magic)) {
