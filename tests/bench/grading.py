@@ -1,83 +1,55 @@
-"""How long `./lab grade` takes for each reference solution, in one checkout or several.
-
-    .lab/venv/bin/python tests/bench/grading.py [--rounds N] [--lab NN] [CHECKOUT]...
-
-Each CHECKOUT must be built; the default is this one. A first round compiles the solutions and is not counted.
-The timed runs follow one at a time, and the checkouts take turns, lab by lab."""
+"""The seconds of a passing `./lab grade` for each lab on a path, as a table."""
 
 import argparse
-import concurrent.futures
-import dataclasses
-import os
-import subprocess
+import contextlib
+import shutil
 import sys
 import tempfile
 import time
 from pathlib import Path
-from statistics import median
+from typing import Any
 
-ROOT = Path(__file__).resolve().parents[2]
+sys.path.append(str(Path(__file__).parents[1]))
+from support.course_paths import STEPS, TITLES
+from support.fixed_ports import fixed_ports
+from support.grading import LABS
+from support.lab_script import Lab
 
-
-@dataclasses.dataclass
-class Reference:
-    checkout: Path
-    lab: str
-    folder: Path
-    state: Path
-    seconds: list = dataclasses.field(default_factory=list)
-
-    def grade(self):
-        """The seconds until the verdict, which must be PASS."""
-        build = self.checkout / "build"
-        places = {"ROOT": self.checkout, "BUILD": build, "DIST": build / "kafka", "STATE": self.state}
-        environment = os.environ | {f"KRAFTLAB_{name}": str(path) for name, path in places.items()}
-        command = [build / "kraftlab", "grade", self.lab, "--solution", self.folder]
-        began = time.monotonic()
-        ended = subprocess.run(
-            command, env=environment | {"LAB_PYTHON": sys.executable}, capture_output=True, text=True, check=False
-        )
-        if ended.returncode != 0:
-            sys.exit(f"{self.folder} did not pass:\n{ended.stdout}{ended.stderr}")
-        return time.monotonic() - began
+SEED = 1
+BY_ID = {lab["id"]: (folder, lab) for folder, lab in LABS}
+PATH_OF = {step: TITLES[path] for path, steps in STEPS.items() for step in steps if step in BY_ID}
+# A lab is graded with the first of these references that it has.
+REFERENCES = ("python", "confluent_kafka", "sh")
 
 
-def references_in(checkout, state):
-    for folder in sorted(checkout.glob("labs/[0-9]*/author/reference_*")):
-        yield Reference(checkout, folder.parents[1].name[:2], folder, state)
+def reference_of(folder: Path) -> Path:
+    return next(one for name in REFERENCES if (one := folder / f"author/reference_{name}").exists())
 
 
-def summary(references):
-    times = {one.folder.name: median(one.seconds) for one in references}
-    slowest = max(times, key=times.get)
-    return f"{median(times.values()):5.1f} s; slowest {times[slowest]:5.1f} s ({slowest})"
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("checkouts", nargs="*", type=Path, default=[ROOT], metavar="CHECKOUT")
-    parser.add_argument("--rounds", type=int, default=1)
-    parser.add_argument("--lab", action="append", help="only this lab; may be repeated")
-    options = parser.parse_args()
-    checkouts = [checkout.resolve() for checkout in options.checkouts]
+def seconds_to_pass(lab: dict[str, Any], reference: Path) -> float:
     with tempfile.TemporaryDirectory() as scratch:
-        Path(scratch).chmod(0o755)  # lab 16's database runs as another user
-        labs = {}
-        for number, checkout in enumerate(checkouts):
-            for reference in references_in(checkout, Path(scratch) / str(number)):
-                if not options.lab or reference.lab in options.lab:
-                    labs.setdefault(reference.lab, []).append(reference)
-        with concurrent.futures.ThreadPoolExecutor(3) as pool:  # lab 03's solutions share their ports
-            list(pool.map(lambda references: [one.grade() for one in references], labs.values()))
-        for lab, references in labs.items():
-            for reference in references * options.rounds:
-                reference.seconds.append(reference.grade())
-            for checkout in checkouts:
-                if own := [one for one in references if one.checkout == checkout]:
-                    print(f"lab {lab}  {checkout.name:12} median {summary(own)}", flush=True)
-    for checkout in checkouts:
-        times = [median(one.seconds) for references in labs.values() for one in references if one.checkout == checkout]
-        print(f"{checkout.name}: {len(times)} references, median {median(times):.1f} s, slowest {max(times):.1f} s")
+        learner = Lab(Path(scratch))
+        shutil.copytree(reference, learner.state / "work" / f"{lab['id']}-{lab['name']}")
+        began = time.monotonic()
+        done = learner("grade", lab["id"], "--seed", str(SEED))
+        seconds = time.monotonic() - began
+    if done.returncode != 0:
+        sys.exit(f"{reference} did not pass:\n{done.stdout}{done.stderr}")
+    return seconds
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--lab", action="append", choices=PATH_OF, help="only this lab; may be repeated")
+    wanted = parser.parse_args().lab or PATH_OF
+    print("| path | lab | reference | a passing grade |\n| --- | --- | --- | --- |")
+    for number in wanted:
+        folder, lab = BY_ID[number]
+        reference = reference_of(folder)
+        with fixed_ports() if number == "03" else contextlib.nullcontext():
+            seconds = seconds_to_pass(lab, reference)
+        cells = PATH_OF[number], f"{number} {lab['name']}", reference.name.removeprefix("reference_")
+        print(f"| {' | '.join(cells)} | {seconds:.1f} s |", flush=True)
 
 
 if __name__ == "__main__":
