@@ -19,7 +19,6 @@ KNOWN = (
         "^admits less: .*certificate md5 is 'refused' here",
         "Java says which signatures it accepts, so the client keeps an optional MD5 certificate to itself",
     ),
-    Known(JAVA_REFUSES + "PBES2 SecretKeyFactory not available", "Java 17 cannot decrypt today's PEM keys of OpenSSL"),
     Known(
         JAVA_REFUSES + "(in JAAS config|JAAS config entry not terminated|Configuration Error)",
         "a JAAS value that needs quotes is read without them, with a warning",
