@@ -5,6 +5,11 @@ with kraftlab.Cluster(topics=["orders"], faults=["lose Produce at request 3"]) a
     assert len(broker.records("orders")) == 5
 """
 
+import sys
+
+if sys.version_info < (3, 15):  # noqa: UP036  (with PYTHONPATH, no installer has checked the version)
+    raise ImportError("kraftlab needs Python 3.15. For tests on an older Python, use: ./lab run -- pytest")
+
 from kraftlab.cluster import Cluster, ServiceFailedError, Topic
 from kraftlab.program import KraftlabError
 from kraftlab.recording import Record, Request
