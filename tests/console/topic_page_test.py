@@ -186,3 +186,16 @@ def test_message_is_sent_with_null_as_a_choice_of_its_own(console):
     expect(page).to_have_url(re.compile("/t/orders/0/0$"))
     sent = next(body for method, _, body in console.asked if method == "POST")
     assert '"key":null' in sent and '"value":"new"' in sent and '"headers":[{"key":"trace","value":"7"}]' in sent
+
+
+def test_the_page_follows_the_recording_only_when_it_has_its_data(console):
+    Topic("orders", [[(None, "message 0")]]).serve(console)
+    console.page.add_init_script("""
+      const answered = [];
+      const { fetch } = window;
+      window.fetch = (path, options) => fetch(path, options).finally(() => answered.push(path.split('?')[0]));
+      window.answeredFirst = new Promise((done) => {
+        window.WebSocket = class { constructor() { done([...answered]); } close() {} };
+      });""")
+    console.open("/t/orders")
+    assert {"/api/topics/orders/records", "/api/topics/orders/log"} <= set(console.page.evaluate("answeredFirst"))

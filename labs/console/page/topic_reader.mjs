@@ -23,18 +23,21 @@ export class TopicReader {
                           isSearching: false, wholes: new Map() });
     this.asked = decode(hash) ?? (place.chosen === undefined ? null : { to: `${place.chosen + 1}` });
     this.follows = !this.asked && !place.find;
-    this.stopListening = this.follows ? this.listen() : () => {};
   }
 
   stop() {
     this.isStopped = true;
     this.isSearching = false;
     clearTimeout(this.timer);
-    this.stopListening();
+    this.stopListening?.();
   }
 
+  // Call this when the page has its data. For a first listener, the console reads the recording's
+  // history, and responds to no other request meanwhile.
   listen() {
-    return listen('/api/live', {
+    if (!this.follows || this.isStopped) return;
+    this.stopListening = listen('/api/live', {
+      state: (isConnected) => isConnected && this.lookAgain(tail_ms),  // for the records that came before
       message: ({ entries = [] }) => {
         const isOurs = (entry) => entry.event === 'log' && entry.topic === this.place.name;
         if (entries.some(isOurs)) this.lookAgain(tail_ms);

@@ -35,7 +35,8 @@ export default class TopicPlace {
     this.ready = this.reader.start();
     this.live = Object.assign(new LiveLog(), { log: previous?.live.log });
     this.refresh = new Refresh(app, () => this.live.load(name, this.partition).finally(app.redraw));
-    this.ready.then(() => this.refresh.isStopped || this.refresh.now());  // the table comes first
+    this.ready.then(() => this.refresh.isStopped || this.refresh.now())  // the table comes first
+      .then(() => this.reader.listen());
   }
 
   close() {
