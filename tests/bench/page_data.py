@@ -23,6 +23,7 @@ GROUP = "shipping"
 SUBJECT = f"{TOPIC}-value"
 HOUR_MS = "3600000"
 PATIENCE_S = 120
+NODES_MAX = 9  # of ./lab cluster
 
 
 @dataclasses.dataclass(frozen=True)
@@ -43,7 +44,8 @@ class Sizes:
     nodes: int = 3
 
     def times(self, factor: int) -> Self:
-        return type(self)(*(factor * size for size in dataclasses.astuple(self)))
+        larger = type(self)(*(factor * size for size in dataclasses.astuple(self)))
+        return dataclasses.replace(larger, nodes=min(larger.nodes, NODES_MAX))
 
 
 def create_topics(bootstrap: str, sizes: Sizes, replicas: int) -> None:
