@@ -12,6 +12,7 @@
 #include "broker/credentials/identity_provider.h"
 #include "broker/io/log_format.h"
 #include "broker/node/coordinators/coordinator_driver.h"
+#include "broker/node/coordinators/dead_letter_writes.h"
 #include "broker/node/coordinators/share_partitions.h"
 #include "broker/node/network_settings.h"
 #include "broker/node/metrics/metrics.h"
@@ -126,6 +127,7 @@ void NodeParts::on_metadata(const MetadataDelta& delta) {
   }
   if (!delta.changed_brokers.empty()) {
     departures.on_image(metadata.kraft().image(), now_ms);
+    abandon_dead_letters_to_fenced_brokers(*node);
     if (lifecycle->is_replaced()) {
       metadata.kraft().controller().on_local_broker_replaced();
     }

@@ -51,12 +51,7 @@ class RejectedRecord {
 
   // Kills the node `victim`, or all nodes if it is 0.
   void reject_and_kill(int64_t after_ms, int32_t victim) {
-    ShareFetchRequest reject = fetch_of("first", 1);
-    reject.topics[0].partitions[0].acknowledgement_batches = {
-        {0, 0, {static_cast<int8_t>(AcknowledgeType::Reject)}}};
-    socket_->send(reject);
-    script_.run_for(after_ms);
-    had_letter_at_kill_ = letters() > 0;
+    reject_and_wait(after_ms);
     for (int32_t id = 1; id <= nodes; ++id) {
       if (victim == 0 || victim == id) {
         script_.cluster.kill(id, 1'000'000);
@@ -64,6 +59,14 @@ class RejectedRecord {
     }
     script_.run_for(1'500);
     ASSERT_TRUE(script_.await_cluster());
+  }
+
+  // Returns whether another node has the letter before a request to node 2 can time out.
+  bool outlasts_power_loss(int64_t after_ms) {
+    constexpr int64_t request_timeout_ms = 30'000;
+    reject_and_wait(after_ms);
+    script_.cluster.power_loss(2, 2'000 * request_timeout_ms);
+    return script_.run_until([&] { return letters() > 0; }, request_timeout_ms - 1'000);
   }
 
   bool had_letter_at_kill() const { return had_letter_at_kill_; }
@@ -82,6 +85,15 @@ class RejectedRecord {
   }
 
  private:
+  void reject_and_wait(int64_t ms) {
+    ShareFetchRequest reject = fetch_of("first", 1);
+    reject.topics[0].partitions[0].acknowledgement_batches = {
+        {0, 0, {static_cast<int8_t>(AcknowledgeType::Reject)}}};
+    socket_->send(reject);
+    script_.run_for(ms);
+    had_letter_at_kill_ = letters() > 0;
+  }
+
   int64_t letters() {
     int64_t count = 0;
     for (auto& [id, machine] : script_.cluster.machines()) {
@@ -139,6 +151,15 @@ TEST_P(DeadLetterCrashes, ARejectedRecordIsDeliveredAgainOrHasItsLetter) {
 }
 
 INSTANTIATE_TEST_SUITE_P(AllNodesOrOne, DeadLetterCrashes, testing::Values(0, 1, 2, 3));
+
+TEST(DeadLetterLeader, ALetterDoesNotWaitForAFencedBroker) {
+  for (int64_t after_ms = 0; after_ms < 90; after_ms += 9) {
+    SCOPED_TRACE(testing::Message() << "the power fails " << after_ms << " ms after the reject");
+    RejectedRecord record;
+    ASSERT_NO_FATAL_FAILURE(record.prepare());
+    EXPECT_TRUE(record.outlasts_power_loss(after_ms));
+  }
+}
 
 }  // namespace
 }  // namespace kafka::sim

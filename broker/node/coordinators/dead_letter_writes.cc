@@ -17,6 +17,7 @@ namespace kafka {
 namespace {
 
 constexpr int32_t dead_letter_source_bytes = 64 << 10;  // of the source log, for one attempt
+constexpr const char* dead_letter_channel = "dead-letters";
 
 Result<> check_dead_letter_topic(const Node& node, const std::string& name) {
   const auto refuse = [&](const std::string& reason) {
@@ -113,10 +114,20 @@ void write_dead_letters(Node& node, const ShareKey& key, std::span<const DeadLet
   request.topic_data[0].partition_data.push_back(
       {index, Records::of(std::move(letter_batch.bytes))});
   ask_broker<ProduceRequest, ProduceResponse>(
-      node, leading_broker(node.image(), name, index), "dead-letters", request, request.timeout_ms,
+      node, leading_broker(node.image(), name, index), dead_letter_channel, request,
+      request.timeout_ms,
       [count = letter_batch.count, done](const Result<ProduceResponse>& response) {
         done(count, outcome_of_dead_letters(response));
       });
+}
+
+void abandon_dead_letters_to_fenced_brokers(Node& node) {
+  for (const auto& [id, broker] : node.image().brokers()) {
+    const Endpoint* endpoint = broker.endpoint(node.config().inter_broker_listener_name);
+    if (broker.fenced && endpoint != nullptr) {
+      node.peers().forget({endpoint->host, endpoint->port, dead_letter_channel});
+    }
+  }
 }
 
 }  // namespace kafka

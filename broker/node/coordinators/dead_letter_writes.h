@@ -21,4 +21,8 @@ using DeadLettersDone = std::function<void(size_t count, const Result<>& outcome
 void write_dead_letters(Node& node, const ShareKey& key, std::span<const DeadLetter> letters,
                         const DeliverySettings& settings, DeadLettersDone done);
 
+// Fails the attempts that wait for a fenced broker, so that the next ones go to the new leader.
+// A machine that has lost its power closes no connection.
+void abandon_dead_letters_to_fenced_brokers(Node& node);
+
 }  // namespace kafka
