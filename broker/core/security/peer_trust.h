@@ -1,5 +1,5 @@
 // Whether a peer's certificate is trusted: OpenSSL builds and checks the chain, and this file
-// corrects its verdict where Java 17 has another.
+// corrects its verdict where Java has another.
 //
 //                                   Java                          OpenSSL
 //   a certificate in the store      is trusted as it is           must be valid and unexpired
