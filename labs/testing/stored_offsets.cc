@@ -1,7 +1,7 @@
 #include "labs/testing/stored_offsets.h"
 
 #include <fstream>
-#include <iterator>
+#include <sstream>
 #include <utility>
 
 #include "broker/core/log/transaction_marker.h"
@@ -25,7 +25,9 @@ kafka::Result<> StoredOffsets::read_new(const std::filesystem::path& partition) 
     }
     std::ifstream in(segment, std::ios::binary);
     in.seekg(static_cast<std::streamoff>(position_));
-    const std::string bytes{std::istreambuf_iterator<char>(in), {}};
+    std::ostringstream rest;
+    rest << in.rdbuf();
+    const std::string bytes = std::move(rest).str();
     kafka::Result<> applied;
     const size_t size =
         TRY(kafka::for_each_batch(kafka::bytes_of(bytes), [&](const kafka::BatchView& batch) {
