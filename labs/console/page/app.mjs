@@ -175,7 +175,7 @@ class App {
   }
 
   // Runs something that asks the server, and says what went wrong: until the next order, or, for what
-  // is `repeated`, until that works again. Work that began before the failure does not show that.
+  // is `repeated`, until that works again. A late answer to an earlier request leaves the error.
   async try(work, repeated = null) {
     const turn = ++this.tried;
     try {
