@@ -197,20 +197,41 @@ def test_another_checkout_takes_the_precompiled_headers_from_the_cache(tmp_path,
     assert project.build() == (["first", "second", "core"], "")
 
 
-def test_the_build_survives_an_upgrade_of_a_header_that_was_precompiled(project):
-    library = project.root / "library.h"
-    library.write_text("constexpr int version = 9;\n")
+@pytest.fixture
+def library(project):
+    """A system's header that the project precompiles."""
+    (project.root / "library.h").write_text("constexpr int version = 9;\n")
     (project.root / "first.h").write_text('#include "library.h"\n')
     with open(project.root / "CMakeLists.txt", "a") as file:
         file.write(f"""find_package(fmt)
             include("{ROOT}/labs/packaging/precompiled_headers.cmake")
             add_precompiled_header(first first.h)
             use_precompiled_header(core first)""")
+    return project.root / "library.h"
+
+
+def test_the_build_survives_an_upgrade_of_a_header_that_was_precompiled(project, library):
     project.build()
     library.write_text("constexpr int version = 10;\n")
     os.utime(library, (1e9, 1e9))  # as dpkg does
     project.edit(FILES[0], "static_assert(version == 10);")
     assert "first" in project.build()[0]
+
+
+def test_the_build_survives_an_upgrade_while_the_header_is_precompiled(project, library, monkeypatch):
+    """The upgrade comes after the compiler has read the header, and before ccache has."""
+    upgrade = project.root / "upgrade"
+    upgrade.write_text(f"""#!/bin/sh
+        "$@" || exit
+        case "$*" in *-xc++-header*) ;; *) exit ;; esac
+        echo 'constexpr int version = 10;' >{library}
+        touch -d @1000000000 {library}
+        """)
+    upgrade.chmod(0o755)
+    monkeypatch.setenv("CCACHE_DIR", str(project.root / "cache"))
+    monkeypatch.setenv("CCACHE_PREFIX", str(upgrade))
+    project.edit(FILES[0], "static_assert(version == 10);")
+    assert project.build()[0].count("first") == 2
 
 
 def test_cmake_names_the_command_that_installs_every_missing_library(tmp_path):
