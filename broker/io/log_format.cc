@@ -47,7 +47,7 @@ std::string_view level_name(LogLevel level) {
       return "DEBUG";
     case LogLevel::Info:
       return "INFO";
-    case LogLevel::Warn:
+    case LogLevel::Warning:
       return "WARN";
     case LogLevel::Error:
       return "ERROR";
@@ -59,7 +59,7 @@ std::string_view level_name(LogLevel level) {
 
 std::optional<LogLevel> parse_log_level(std::string_view text) {
   for (LogLevel level :
-       {LogLevel::Debug, LogLevel::Info, LogLevel::Warn, LogLevel::Error, LogLevel::Fatal}) {
+       {LogLevel::Debug, LogLevel::Info, LogLevel::Warning, LogLevel::Error, LogLevel::Fatal}) {
     if (text == level_name(level)) {
       return level;
     }

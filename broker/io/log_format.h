@@ -19,7 +19,7 @@
 
 namespace kafka {
 
-enum class LogLevel { Debug, Info, Warn, Error, Fatal };
+enum class LogLevel { Debug, Info, Warning, Error, Fatal };
 
 // Drops lines below this level; the default is Info.
 void set_log_level(LogLevel level);
@@ -51,7 +51,7 @@ void log_info(std::string_view logger, fmt::format_string<Args...> format, Args&
 }
 template <class... Args>
 void log_warn(std::string_view logger, fmt::format_string<Args...> format, Args&&... args) {
-  log_line(LogLevel::Warn, logger, fmt::format(format, std::forward<Args>(args)...));
+  log_line(LogLevel::Warning, logger, fmt::format(format, std::forward<Args>(args)...));
 }
 template <class... Args>
 void log_error(std::string_view logger, fmt::format_string<Args...> format, Args&&... args) {

@@ -19,7 +19,7 @@ class ChangedFilesTest : public NodeTest {
   ChangedFilesTest() {
     warnings.clear();
     set_log_sink([](LogLevel level, std::string_view, std::string_view message) {
-      if (level == LogLevel::Warn) {
+      if (level == LogLevel::Warning) {
         warnings.append(message).append("\n");
       }
     });
