@@ -19,7 +19,7 @@ void warn_about_address(const std::string& address, const Error& error) {
   static std::set<std::string> warned;
   const std::scoped_lock lock(mutex);
   if (warned.insert(address).second) {
-    log_from_worker(Severity::Warn,
+    log_from_worker(Severity::Warning,
                     fmt::format("{}. Is a broker running there, and does one of its listeners have "
                                 "that address? Trying again.",
                                 error.message),

@@ -201,7 +201,7 @@ void Metadata::warn_about_missing(const ClusterView& view) {
   for (const auto& [name, topic] : view.topics) {
     if (config_.warns && is_retriable(topic.error) && unchanged_updates_ >= 2 &&
         reported_missing_.insert(name).second) {
-      log_from_worker(Severity::Warn,
+      log_from_worker(Severity::Warning,
                       fmt::format("The metadata response from the cluster reported a recoverable "
                                   "issue: {{{}={}}}",
                                   name, kafka::name(topic.error)),

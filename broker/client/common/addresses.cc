@@ -75,7 +75,7 @@ ToolResult<ClientProperties> read_client_properties(const std::string& path) {
   for (Property& property : *parsed) {
     const bool is_secret = property.key.ends_with("password") || property.key.ends_with("config");
     if (!is_secret && without_quotes(property.value)) {
-      tool_log(Severity::Warn,
+      tool_log(Severity::Warning,
                fmt::format("{}: the quotes are part of the value of {}. Remove them: {}={}", path,
                            property.key, property.key, *without_quotes(property.value)),
                "org.apache.kafka.common.config.AbstractConfig");
@@ -113,7 +113,7 @@ void warn_about_unknown(const ClientProperties& properties, const std::vector<st
 }
 
 void warn_about_config(std::string_view text) {
-  tool_log(Severity::Warn, text, "org.apache.kafka.common.config.AbstractConfig");
+  tool_log(Severity::Warning, text, "org.apache.kafka.common.config.AbstractConfig");
 }
 
 }  // namespace kafka

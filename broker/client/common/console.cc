@@ -17,7 +17,7 @@ std::string_view name(Severity level) {
   switch (level) {
     case Severity::Info:
       return "INFO";
-    case Severity::Warn:
+    case Severity::Warning:
       return "WARN";
     case Severity::Error:
       return "ERROR";

@@ -12,7 +12,7 @@
 
 namespace kafka {
 
-enum class Severity { Info, Warn, Error };
+enum class Severity { Info, Warning, Error };
 
 // To stderr, which may be a terminal that was closed: fmt::print would throw then, and what a tool
 // still has to finish would stay undone.

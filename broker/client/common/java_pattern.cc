@@ -27,7 +27,7 @@ ToolResult<Separator> Separator::parse(std::string_view expression, std::string_
     made.search_ = TRY(compile_java_regex(expression, false));
     return made;
   }
-  tool_log(Severity::Warn,
+  tool_log(Severity::Warning,
            fmt::format("{} is a regular expression. kraftlab's tools take {} as plain text; Apache "
                        "Kafka's need a backslash before each character.",
                        option, expression),

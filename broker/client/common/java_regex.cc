@@ -180,7 +180,7 @@ class RegexTranslator {
     std::string members = is_first && skip("]") ? literal(']') : "";
     while (!rest_.empty() && !rest_.starts_with(']') && !rest_.starts_with("&&")) {
       if (rest_.starts_with("[:")) {
-        tool_log(Severity::Warn, "In Java, [[:digit:]] is a list of letters. Write \\p{Digit}.",
+        tool_log(Severity::Warning, "In Java, [[:digit:]] is a list of letters. Write \\p{Digit}.",
                  "java.util.regex.Pattern");
       }
       if (skip("[")) {

@@ -60,7 +60,7 @@ void ConsumerState::notify_all() {
 }
 
 void warn_from_consumer(std::string_view text) {
-  log_from_worker(Severity::Warn, text, "org.apache.kafka.clients.consumer.KafkaConsumer");
+  log_from_worker(Severity::Warning, text, "org.apache.kafka.clients.consumer.KafkaConsumer");
 }
 
 }  // namespace kafka

@@ -213,7 +213,7 @@ void Accumulator::retry(const BatchPointer& batch, const Outcome& outcome, int64
     return;
   }
   log_from_worker(
-      Severity::Warn,
+      Severity::Warning,
       fmt::format("Got error produce response on topic-partition {}-{}, retrying ({} attempts "
                   "left). Error: {}{}",
                   topic_, batch->partition, config_.retries - batch->failures,

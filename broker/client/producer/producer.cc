@@ -180,7 +180,7 @@ void Producer::flush() {
   while (state_.accumulator.buffered_records() > 0) {
     if (stop_signal() != 0 && steady_clock_ms() >= warning_ms &&
         !std::exchange(warned_of_wait_, true)) {
-      tool_log(Severity::Warn,
+      tool_log(Severity::Warning,
                fmt::format("{} records are not acknowledged yet. Waiting for them; Ctrl-C again "
                            "exits without waiting.",
                            state_.accumulator.buffered_records()),

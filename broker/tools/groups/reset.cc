@@ -77,7 +77,7 @@ ToolResult<NewOffsets> in_range(AdminClient& client, const NewOffsets& wanted) {
     const int64_t low = bounds.earliest.at(partition);
     const int64_t high = bounds.latest.at(partition);
     if (offset > high || offset < low) {
-      tool_log(Severity::Warn,
+      tool_log(Severity::Warning,
                fmt::format("New offset ({}) is {} offset for topic partition {}. Value will be set "
                            "to {}",
                            offset, offset > high ? "higher than latest" : "lower than earliest",

@@ -222,7 +222,7 @@ int run_consumer_perf_test(const Words& words) {
     return print_usage(parser, *complaint);
   }
   if (options->has("print-metrics")) {
-    tool_log(Severity::Warn, "--print-metrics shows metrics of the Java client; there are none.",
+    tool_log(Severity::Warning, "--print-metrics shows metrics of the Java client; there are none.",
              perf_logger);
   }
   heed_stop_signals();

@@ -83,7 +83,7 @@ ToolResult<StartOffsets> start_offsets(AdminClient& client, const std::string& g
     for (const auto& one : topic.partitions) {
       const TopicPartition partition{topic.topic_name, one.partition_index};
       if (const auto known = unless_refused(one); !known) {
-        tool_log(Severity::Warn,
+        tool_log(Severity::Warning,
                  fmt::format("Skipping {}: {}", to_string(partition), known.error().message),
                  "org.apache.kafka.tools.consumer.group.ShareGroupCommand");
         continue;

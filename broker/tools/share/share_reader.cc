@@ -228,7 +228,7 @@ void ShareReader::leave() {
 void ShareReader::warn(std::string_view action, const ToolError& error) {
   const std::string text = fmt::format("{}: {}", action, error.message);
   if (std::exchange(last_warning_, text) != text) {
-    tool_log(Severity::Warn, text, "org.apache.kafka.clients.consumer.KafkaShareConsumer");
+    tool_log(Severity::Warning, text, "org.apache.kafka.clients.consumer.KafkaShareConsumer");
   }
 }
 

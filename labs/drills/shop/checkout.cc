@@ -189,8 +189,8 @@ class Checkout {
     const int32_t throttle_ms = response ? response->throttle_time_ms : 0;
     if (throttle_ms > 0) {
       throttled_ms_[leader] = steady_clock_ms() + throttle_ms;
-      shop_log(Severity::Warn, fmt::format("The response of broker {} has throttle_time_ms={}",
-                                           leader, throttle_ms));
+      shop_log(Severity::Warning, fmt::format("The response of broker {} has throttle_time_ms={}",
+                                              leader, throttle_ms));
     }
     if (code == ErrorCode::None) {
       const Record record = identified({partition, outcome.base_offset, sent_ms}, key, value);

@@ -66,7 +66,7 @@ ToolResult<> book_payments(const kafka::ProducerConfig& config) {
 
 void note_page(const kafka::ProducerRecord& page, const kafka::Delivery& delivery) {
   if (delivery.error) {
-    shop_log(Severity::Warn, "A page was not written: " + delivery.error->message);
+    shop_log(Severity::Warning, "A page was not written: " + delivery.error->message);
     return;
   }
   append_to_journal("backfill", delivery_line("search-index", page, delivery));

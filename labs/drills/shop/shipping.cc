@@ -99,7 +99,7 @@ class Shipping {
       const auto& [number, record] = uncommitted_.begin()->second;
       shipments_.flush();
       if (const auto committed = orders_.commit_after(record); !committed) {
-        shop_log(Severity::Warn, "The commit failed: " + committed.error().message);
+        shop_log(Severity::Warning, "The commit failed: " + committed.error().message);
         return {};
       }
       TRY(note("committed", number, record));

@@ -66,7 +66,7 @@ void announce_in_english(const Message& line) {
   print_error(line.english());
 }
 
-BuildWait::BuildWait(Announce announce)
+BuildWait::BuildWait(Announcer announce)
     : announce_(std::move(announce)),
       limit_s_(build_limit_s()),
       next_reminder_ms_(first_build_reminder_ms) {}
@@ -84,7 +84,7 @@ Result<> BuildWait::note(const std::string& tool, int64_t waited_ms) {
 }
 
 Result<ProgramOutput> run_build(const std::string& tool, Command command,
-                                const Announce& announce) {
+                                const Announcer& announce) {
   using std::chrono::milliseconds;
   using std::chrono::steady_clock;
   BuildWait wait(announce);

@@ -19,7 +19,7 @@ std::string build_tool_of(const std::vector<std::string>& arguments, bool has_ch
 
 class BuildWatch {
  public:
-  explicit BuildWatch(Announce announce) : wait_(std::move(announce)) {}
+  explicit BuildWatch(Announcer announce) : wait_(std::move(announce)) {}
 
   // Takes one measurement. `markers` identify the programs that have sent no request yet
   // (programs.h). `stalled_ms` comes from stall_watch.h. Fails when the building has taken too long.
