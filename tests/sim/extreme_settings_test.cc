@@ -36,8 +36,8 @@ struct Extreme {
 // These values ask for it: a step of the workload cannot succeed.
 constexpr std::string_view hindering[] = {
     // Nothing fits.
-    "internal.segment.bytes=min", "max.connections=min", "max.message.bytes=min",
-    "message.max.bytes=min", "socket.request.max.bytes=min",
+    "internal.segment.bytes=min", "max.connections=min", "max.decompressed.message.bytes=min",
+    "max.message.bytes=min", "message.max.bytes=min", "socket.request.max.bytes=min",
     // A topic cannot be created.
     "default.replication.factor=max", "default.replication.factor=min", "num.partitions=max",
     "offsets.topic.num.partitions=max", "offsets.topic.replication.factor=max",
