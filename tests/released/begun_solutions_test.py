@@ -30,12 +30,18 @@ def files_in(folder):
     [
         "02-cpp",
         "02-java",
-        *(pytest.param(name, marks=pytest.mark.long) for name in ("02-go", "10-spring", "19-go", "20-go")),
+        *(pytest.param(name, marks=pytest.mark.long) for name in ("02-go", "10-spring", "20-go")),
     ],
 )
 def test_a_solution_passes(name, tmp_path, compiled):
     _, verdict = grade(tmp_path, name[:2], unpack(name, tmp_path), cache=compiled)
     assert verdict["outcome"] == "PASS", verdict
+
+
+@pytest.mark.long
+def test_a_solution_of_lab_19_lacks_only_the_new_step(tmp_path, compiled):
+    _, verdict = grade(tmp_path, "19", unpack("19-go", tmp_path), cache=compiled)
+    assert [one["rule"] for one in verdict["findings"] if one["outcome"] != "PASS"] == ["19.7"], verdict
 
 
 def test_start_keeps_the_program_and_its_modules(tmp_path):
