@@ -50,6 +50,14 @@ HISTORIES = {
         step("delete_records", topic="a", partition=0, percent=70),
         step("clean", topic="a", merge=True),
     ],
+    "the cleaner keeps no empty batch below the high watermark": [
+        create("a", **{"cleanup.policy": "compact", "internal.segment.bytes": 400}),
+        produce("a", Record("x", 60, "-1m")),
+        step("init", producer="t", transactional_id="y", protocol="v1"),
+        produce("a", Record("y", 180, "-1m"), producer="t"),
+        step("init", producer="t", transactional_id="y", protocol="v1"),
+        step("clean", topic="a", merge=True),
+    ],
     "after a restart, a retry gets the time that its batch had before the cleaner": [
         create("a", **{"cleanup.policy": "compact", "internal.segment.bytes": 700}),
         step("init", producer="i"),

@@ -114,7 +114,7 @@ Result<> Cleaning::start_copying() {
                        .wall_ms = wall_ms_,
                        .delete_retention_ms = log_.config().delete_retention_ms,
                        .scanned_from = part_.first_dirty,
-                       .end = part_.end,
+                       .high_watermark = log_.high_watermark_,
                        .surplus_batches = surplus_batches_},
       producers->last_batches(), aborted_);
   copying_ = true;

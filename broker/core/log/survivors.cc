@@ -146,7 +146,7 @@ Result<> Survivors::add(const BatchView& batch, Bytes& output) {
     TRY(collect(batch));
   }
   if (kept_.empty()) {
-    if (last_batches_.contains(batch) || batch.next_offset() == rules_.end) {
+    if (last_batches_.contains(batch) || batch.next_offset() == rules_.high_watermark) {
       BatchReducer::append_empty(batch, output);
     }
     return {};

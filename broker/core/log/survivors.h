@@ -12,8 +12,7 @@
 //
 // Besides, the header of a batch stays without its records if
 //   - it is the last batch of a producer: a new leader learns the producer's sequence from it
-//   - it is the last batch that this cleaning reads: it takes readers and followers to the offset
-//     where the rest of the log begins
+//   - it ends at the high watermark: no later batch takes readers and followers there
 // These are Apache Kafka's rules, and no other header may stay. Some clients never get past a
 // response that has only empty batches, and others raise an error at an empty marker.
 //
@@ -72,7 +71,7 @@ class Survivors {
     int64_t wall_ms = 0;
     int64_t delete_retention_ms = 0;
     int64_t scanned_from = 0;
-    int64_t end = 0;  // DirtyPart::end
+    int64_t high_watermark = 0;
     // If there are any, only the batches with these base offsets go (surplus_batches.cc). Sorted.
     std::vector<int64_t> surplus_batches;
   };

@@ -32,7 +32,7 @@ TEST_F(CleanedLogTest, NoEmptyBatchEndsASegment) {
   EXPECT_EQ(log_->segment_sizes().front().bytes, 0);
 }
 
-TEST_F(CleanedLogTest, TheLastBatchOfACleaningKeepsItsHeaderUntilTheNextOne) {
+TEST_F(CleanedLogTest, TheBatchAtTheHighWatermarkKeepsItsHeaderUntilTheNextCleaning) {
   create();
   append(make_batch({}));  // without a key nothing stays of it
   append(make_batch({}));
@@ -43,6 +43,16 @@ TEST_F(CleanedLogTest, TheLastBatchOfACleaningKeepsItsHeaderUntilTheNextOne) {
   roll();
   clean();
   EXPECT_EQ(empty_batches(), Offsets{});
+}
+
+TEST_F(CleanedLogTest, NoEmptyBatchEndsACleaningBelowTheHighWatermark) {
+  create();
+  append(make_batch({}));
+  roll();
+  put("apple", "1");
+  clean();
+  EXPECT_EQ(empty_batches(), Offsets{});
+  EXPECT_EQ(records(), std::vector<std::string>{"1 apple=1"});
 }
 
 TEST_F(CleanedLogTest, ACrashBeforeTheCheckpointMakesNoGapALoss) {
