@@ -61,6 +61,8 @@ def test_the_pages_have_no_english_label(tmp_path, new_page):
         assert_russian(page, "start")
         page.get_by_role("link", name="Курс", exact=True).click()
         expect(page.get_by_role("heading", name="Запись и чтение")).to_be_visible()
+        # The labs' titles come in another response than the labels.
+        expect(page.get_by_role("main")).to_contain_text("Продюсер и консьюмер")
         assert_russian(page, "course")
         page.get_by_role("link", name="Все эксперименты").click()
         expect(page.get_by_role("link", name="Отказ лидера")).to_be_visible()
