@@ -1,10 +1,9 @@
 #include "labs/testing/stored_offsets.h"
 
-#include <fstream>
-#include <sstream>
 #include <utility>
 
 #include "broker/core/log/transaction_marker.h"
+#include "labs/local/os/text_file.h"
 #include "labs/testing/stored_records.h"
 #include "protocol/offset_records.h"
 
@@ -23,11 +22,7 @@ kafka::Result<> StoredOffsets::read_new(const std::filesystem::path& partition) 
     } else if (segment != *segments_.rbegin()) {
       continue;
     }
-    std::ifstream in(segment, std::ios::binary);
-    in.seekg(static_cast<std::streamoff>(position_));
-    std::ostringstream rest;
-    rest << in.rdbuf();
-    const std::string bytes = std::move(rest).str();
+    const std::string bytes = read_file_from(segment, position_);
     kafka::Result<> applied;
     const size_t size =
         TRY(kafka::for_each_batch(kafka::bytes_of(bytes), [&](const kafka::BatchView& batch) {

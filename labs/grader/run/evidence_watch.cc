@@ -8,9 +8,9 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <fstream>
 
 #include "broker/evidence/faults.h"
+#include "labs/local/os/text_file.h"
 #include "protocol/frame.h"
 
 namespace kraftlab {
@@ -57,11 +57,8 @@ void EvidenceWatch::find_files() {
 // Reads the file's next piece, and returns whether there may be more.
 Result<bool> EvidenceWatch::follow(File& file) {
   // A piece holds at least one entry of the greatest length.
-  constexpr auto piece_bytes = static_cast<std::streamoff>(evidence::entry_bytes_max + 64);
-  std::ifstream in(file.path, std::ios::binary | std::ios::ate);
-  const auto length = std::clamp<std::streamoff>(in.tellg() - file.read_to, 0, piece_bytes);
-  std::string bytes(static_cast<size_t>(length), '\0');
-  bytes.resize(static_cast<size_t>(in.seekg(file.read_to).read(bytes.data(), length).gcount()));
+  constexpr size_t piece_bytes = evidence::entry_bytes_max + 64;
+  const std::string bytes = read_file_from(file.path, file.read_to, piece_bytes);
   std::string_view unread = bytes;
   if (file.read_to == 0) {
     if (!unread.starts_with(evidence::magic)) {
@@ -73,8 +70,8 @@ Result<bool> EvidenceWatch::follow(File& file) {
     unread.remove_prefix(evidence::magic.size());
   }
   const size_t taken = TRY(run_.add(unread, file.node, file.start));
-  file.read_to += static_cast<std::streamoff>(bytes.size() - unread.size() + taken);
-  return taken > 0 && length == piece_bytes;
+  file.read_to += bytes.size() - unread.size() + taken;
+  return taken > 0 && bytes.size() == piece_bytes;
 }
 
 Result<> EvidenceWatch::follow() {

@@ -66,7 +66,7 @@ class EvidenceWatch {
     std::filesystem::path path;
     int node = 0;  // 0: of the grader and a broker that is alone
     int start = 0;
-    std::streamoff read_to = 0;
+    size_t read_to = 0;
   };
 
   void find_files();

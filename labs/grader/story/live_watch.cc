@@ -4,13 +4,14 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
 #include <iterator>
 #include <ranges>
 #include <string>
 #include <string_view>
 #include <system_error>
 #include <utility>
+
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab {
 
@@ -60,12 +61,7 @@ LiveWatch::Place LiveWatch::beginning(const Parts& parts) const {
 
 // What was written to the part since the last time. A part that was deleted meanwhile has nothing.
 void LiveWatch::read(Place& place, std::vector<evidence::Entry>& into) const {
-  std::ifstream in(folder_ / to_string(place.part), std::ios::binary | std::ios::ate);
-  const auto from = static_cast<std::streamoff>(place.offset);
-  const auto length = std::max<std::streamoff>(in.tellg() - from, 0);
-  // A part has megabytes, and an iterator would cost the quick build several calls for each byte.
-  std::string bytes(static_cast<size_t>(length), '\0');
-  bytes.resize(static_cast<size_t>(in.seekg(from).read(bytes.data(), length).gcount()));
+  const std::string bytes = read_file_from(folder_ / to_string(place.part), place.offset);
   std::string_view unread = bytes;
   if (place.offset == 0) {
     if (!unread.starts_with(evidence::magic)) {

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <fstream>
@@ -81,6 +82,15 @@ bool write_and_close(Stream stream, const std::function<void(std::FILE*)>& write
 
 std::string read_file(const std::filesystem::path& path) {
   return kafka::read_whole_file(path).value_or("");
+}
+
+std::string read_file_from(const fs::path& path, size_t offset, size_t length_max) {
+  std::ifstream in(path, std::ios::binary | std::ios::ate);
+  const auto from = static_cast<std::streamoff>(offset);
+  const auto rest = static_cast<size_t>(std::max<std::streamoff>(in.tellg() - from, 0));
+  std::string bytes(std::min(rest, length_max), '\0');
+  bytes.resize(static_cast<size_t>(in.seekg(from).read(bytes.data(), std::ssize(bytes)).gcount()));
+  return bytes;
 }
 
 Result<> replace_file(const fs::path& path, std::string_view content, const FileOptions& options) {

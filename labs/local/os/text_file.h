@@ -1,9 +1,11 @@
 // A whole file as text.
 #pragma once
 
+#include <cstddef>
 #include <cstdio>
 #include <filesystem>
 #include <functional>
+#include <limits>
 #include <string>
 #include <string_view>
 
@@ -15,6 +17,9 @@ using kafka::Result;
 
 // Empty when there is no such file.
 std::string read_file(const std::filesystem::path& path);
+// What a growing file has after `offset`, but at most `length_max` bytes.
+std::string read_file_from(const std::filesystem::path& path, size_t offset,
+                           size_t length_max = std::numeric_limits<size_t>::max());
 
 struct FileOptions {
   bool is_private = false;  // only its owner may read it; else it keeps the old file's permissions
