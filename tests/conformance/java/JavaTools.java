@@ -9,9 +9,12 @@
 // Some tools leave clients behind that log for a while: each thread prints to the run that started it.
 import java.io.*;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 public class JavaTools {
@@ -113,12 +116,30 @@ public class JavaTools {
         return answer;
     }
 
+    /** Kafka's class Exit, which 4.4 has moved to another package. */
+    static Class<?> exitClass() throws ClassNotFoundException {
+        try {
+            return Class.forName("org.apache.kafka.common.utils.internals.Exit");
+        } catch (ClassNotFoundException earlierRelease) {
+            return Class.forName("org.apache.kafka.common.utils.Exit");
+        }
+    }
+
+    /** Gives a setter of Exit an object that passes the arguments of each call to `action`. */
+    static void replaceInExit(String setter, Consumer<Object[]> action) throws ReflectiveOperationException {
+        Method set = Arrays.stream(exitClass().getMethods()).filter(m -> m.getName().equals(setter)).findAny().orElseThrow();
+        set.invoke(null, Proxy.newProxyInstance(JavaTools.class.getClassLoader(), set.getParameterTypes(), (proxy, method, arguments) -> {
+            action.accept(arguments);
+            return null;
+        }));
+    }
+
     public static void main(String[] none) throws Exception {
         PrintStream answers = System.out;
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        org.apache.kafka.common.utils.internals.Exit.setExitProcedure((code, message) -> exit(code));
-        org.apache.kafka.common.utils.internals.Exit.setHaltProcedure((code, message) -> exit(code));
-        org.apache.kafka.common.utils.internals.Exit.setShutdownHookAdder((name, hook) -> current.hooks.add(hook));
+        replaceInExit("setExitProcedure", arguments -> exit((int) arguments[0]));
+        replaceInExit("setHaltProcedure", arguments -> exit((int) arguments[0]));
+        replaceInExit("setShutdownHookAdder", arguments -> current.hooks.add((Runnable) arguments[1]));
         Runtime.getRuntime().addShutdownHook(new Thread(JavaTools::finishBeforeExit));
         System.setOut(printsTo(run -> run.out));
         System.setErr(printsTo(run -> run.err));
