@@ -168,7 +168,7 @@ build_stage() {  # Usage: build_stage TARGET...
     grep -q 'has been modified since the precompiled header' "$log" || build_failed
     note "The system's headers have changed, so everything is compiled again ..."
     find "$build/CMakeFiles" -name '*.h.o' -delete
-    # If they changed while the header was compiled, ccache has a wrong result for the new ones.
+    # After an upgrade during a compilation, ccache holds the old headers' result under the new headers' key.
     CCACHE_RECACHE=1 make_targets "$@" || build_failed
   fi
   for target in "$@"; do touch -r "$build/.planned" "$build/.built-$target"; done

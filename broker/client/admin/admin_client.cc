@@ -144,7 +144,8 @@ void AdminClient::warn(ApiKey key, const Error& error, const std::optional<HostP
           : fmt::format(
                 "{}. Is a {} running there, and does one of its listeners have that address?",
                 error.message, endpoint_ == EndpointKind::Broker ? "broker" : "controller");
-  tool_log(Severity::Warning, fmt::format("{} Trying again for {} s.", what, api_timeout_ms_ / 1000),
+  tool_log(Severity::Warning,
+           fmt::format("{} Trying again for {} s.", what, api_timeout_ms_ / 1000),
            "org.apache.kafka.clients.NetworkClient");
 }
 

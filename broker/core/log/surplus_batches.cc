@@ -13,7 +13,8 @@
 
 namespace kafka {
 
-// Returns the base offsets of the empty batches that Apache Kafka's cleaner would have removed.
+// Returns the base offsets of the empty batches that no cleaner of Apache Kafka would have kept.
+// The batch that ends the cleaned part stays, because it may have been at the high watermark.
 Result<std::vector<int64_t>> Cleaning::find_surplus_batches(Log& log) {
   const auto producers = TRY(log.producer_states());
   const LastBatches last_batches(producers->last_batches());
