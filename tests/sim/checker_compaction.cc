@@ -21,10 +21,13 @@ constexpr int32_t compacted_bytes_max = 1 << 20;
 
 // The batches that begin in [from, to). After a restart the high watermark may be older than the last
 // compaction, and so be at an offset where nothing was left.
-Result<Bytes> read_range(Log& log, int64_t from, int64_t to) {
+Result<Bytes> read_range(Log& log, int64_t from, int64_t to, bool may_end_early = false) {
   Bytes batches;
   for (int64_t at = from; at < to;) {
     const auto bytes = TRY(log.read_bytes(at, compacted_bytes_max, log.log_end_offset()));
+    if (bytes.empty() && may_end_early) {
+      break;
+    }
     if (bytes.empty()) {
       return fail(ErrorCode::OffsetOutOfRange, fmt::format("nothing at {}", at));
     }
@@ -60,7 +63,9 @@ bool Checker::may_be_compacted(const Partition& partition) {
 
 void Checker::compare_compacted(SimMachine& machine, Partition& partition, const Truth& truth,
                                 int64_t from, int64_t to) const {
-  const auto batches = read_range(partition.log(), from, to);
+  // A follower that has lost its tail may end with offsets that compaction has emptied. In a leader's
+  // log, a batch must follow them, or no reader would reach the high watermark.
+  const auto batches = read_range(partition.log(), from, to, !partition.is_leader());
   if (!batches) {
     broken("what is committed can be read", machine, partition, batches.error().message);
   }
