@@ -89,7 +89,7 @@ void Checker::check_compacted(SimMachine& machine, Partition& partition, SeenLog
                                               .compacts = log.config().compact,
                                               .is_cleaned = log.cleaning() != nullptr,
                                               .still_us = still_us});
-  if (seen.end == 0) {
+  if (seen.end == 0 || log.broken()) {  // A failed truncation may have removed bytes uncounted.
     return;
   }
   Truth& truth = truths_[partition.key()];

@@ -75,6 +75,16 @@ TEST(Simulation, TheLastWholeReplicaIsNotStoppedWhileItRegisters) {
   EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
 }
 
+TEST(Simulation, AFollowerMayLoseTheTailOfACompactedLog) {
+  const Outcome outcome = run_seed({.seed = 37, .shape = {}, .without = {}});
+  EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
+}
+
+TEST(Simulation, AFailedTruncationIsNoCompaction) {
+  const Outcome outcome = run_seed({.seed = 1799544137251, .shape = {}, .without = {}});
+  EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
+}
+
 TEST(Simulation, TheSameSeedIsTheSameRun) {
   const Outcome first = run_short_seed(7, false);
   const Outcome second = run_short_seed(7, false);
