@@ -361,6 +361,9 @@ Result<std::unique_ptr<FileLock>> SimFiles::lock(const std::string& path) {
 }
 
 Result<size_t> SimFiles::read_slice(const FileSlice& slice, std::span<uint8_t> out) {
+  if (slice.length == 0) {  // An empty slice needs no file, as in PosixFiles.
+    return 0;
+  }
   const auto* node = static_cast<const Node*>(slice.owner.get());
   CHECK(node != nullptr && slice.fd == -1, "not a slice of a SimFiles");
   const size_t from = std::min(node->bytes.size(), static_cast<size_t>(slice.position));

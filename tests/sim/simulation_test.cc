@@ -80,6 +80,11 @@ TEST(Simulation, AFollowerMayLoseTheTailOfACompactedLog) {
   EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
 }
 
+TEST(Simulation, AReplicaThatEndsWithEmptiedOffsetsCanMove) {
+  const Outcome outcome = run_seed({.seed = 1799546524322, .shape = {}, .without = {}});
+  EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
+}
+
 TEST(Simulation, AFailedTruncationIsNoCompaction) {
   const Outcome outcome = run_seed({.seed = 1799544137251, .shape = {}, .without = {}});
   EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
