@@ -10,13 +10,13 @@ import yaml
 
 from released.make_settings import STORED
 from support import nodes
-from support.folders import ROOT
 
 HERE = Path(__file__).parent
 
 
 def git(*words):
-    return subprocess.check_output(["git", *words], cwd=ROOT, text=True)
+    """Runs in the checkout of the tests, because the programs may be those of a package, which has no history."""
+    return subprocess.check_output(["git", *words], cwd=HERE.parents[1], text=True)
 
 
 def test_dynamic_settings_apply_although_a_file_cannot_have_them(tmp_path):
