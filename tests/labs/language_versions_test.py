@@ -65,6 +65,13 @@ def test_one_module_with_current_go_serves_all_labs(tmp_path):
     assert output_of('"$(lab-go main.go)"', tmp_path) == "2\n"
 
 
+def test_go_compiles_in_a_checkout_that_git_cannot_read(tmp_path):
+    skip_without("go")
+    (tmp_path / ".git").mkdir()
+    (tmp_path / "main.go").write_text(GO)
+    assert output_of('"$(lab-go main.go)"', tmp_path, GOFLAGS="-buildvcs=auto") == "2\n"  # Go's default
+
+
 def test_a_module_keeps_its_name_with_the_shared_versions(tmp_path):
     skip_without("go")
     (tmp_path / "go.mod").write_text("module example.org/shop\n\ngo 1.18\n")
