@@ -108,9 +108,9 @@ def checkout(tmp_path_factory):
 def compose(engine, checkout):
     """Runs Compose for a workbench that has compiled kraftlab."""
 
-    def run(*arguments):
+    def run(*arguments, stdin=""):
         return engine.run([*engine.compose_command, "-p", "workbench-test", "-f", "compose/workbench.yml", *arguments],
-                          False, timeout=3600, stdin="", cwd=checkout)
+                          False, timeout=3600, stdin=stdin, cwd=checkout)
 
     for arguments in (["build"], ["run", "--rm", "-T", "lab", "build"]):
         done = run(*arguments)
