@@ -47,7 +47,7 @@ def test_a_missing_flush_differs_from_sending_nothing(tmp_path):
 )
 def test_a_missing_flush_is_found_without_the_log_of_librdkafka(language, name, old, new, flush, tmp_path):
     skip_without(language)
-    program = (SECOND / "app" / language).copy(tmp_path / "solution") / name
+    program = (SECOND / "app" / language).copy(tmp_path / "solution", preserve_metadata=True) / name
     program.write_text(program.read_text().replace(old, new).replace("// TODO: client.Produce", "client.Produce"))
     if language == "java":  # the client's thread would go on sending while the rest of the program runs
         program.write_text(program.read_text().replace("  readPayments();", "  Runtime.getRuntime().halt(0);"))

@@ -116,6 +116,11 @@ Message advice_for_gap(const Model& model, const ExpectedTopic& wanted) {
 
 void diagnose_unsent(const Model& model, const ExpectedTopic& wanted, const ExpectedRecord& missing,
                      Finding& finding) {
+  if (has_closed_before_flush(model, wanted.topic)) {
+    finding.advice = advice_for_known_write(model, wanted.topic);
+    finding.is_diagnosed = true;
+    return;
+  }
   finding.advice = advice_for_missing(model, wanted, missing);
   if (!finding.advice.empty()) {
     return;

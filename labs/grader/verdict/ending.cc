@@ -47,7 +47,9 @@ bool has_ended_early(const Model& model, const Start& crashed) {
   const bool has_request = std::ranges::any_of(model.requests, [&](const Fact& request) {
     return request.by_program() && (request.incarnation < 0 || request.incarnation == incarnation);
   });
-  return !is_about_connecting(model.run) && !has_request;
+  const bool is_unflushed = std::ranges::any_of(
+      model.topics, [&](const auto& one) { return has_closed_before_flush(model, one.first); });
+  return !is_about_connecting(model.run) && !has_request && !is_unflushed;
 }
 
 void note_crash(const Model& model, const Start& start, Verdict& verdict) {
@@ -185,6 +187,11 @@ bool has_exited_with_error(const Model& model) {
 bool has_crashed(const Model& model, const Incarnation& start) {
   return start.is == ProgramState::Is::Ended &&
          is_own_exit(model, {.act = start.program - 1, .exit_code = start.status});
+}
+
+bool has_closed_before_flush(const Model& model, const std::string& topic) {
+  return model.end && model.end->error.text.contains("client closed") &&
+         model.end->unchecked.contains(unflushed_write_key + topic);
 }
 
 bool is_consumer_open(const Model& model) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -33,6 +34,10 @@ bool has_exited_with_error(const Model& model);
 
 // Returns the same for any start of a program, also while the run goes on.
 bool has_crashed(const Model& model, const Incarnation& start);
+
+// Returns whether franz-go failed the program's records because their client was closed, and the
+// program writes to the topic without a flush. The missing flush is then the mistake to name.
+bool has_closed_before_flush(const Model& model, const std::string& topic);
 
 // Returns whether a program's consumer has fetched, and has neither left its group nor disconnected
 // since.
