@@ -72,7 +72,7 @@ def release(tmp_path_factory):
     """An archive with the layout of ./lab release, around the programs that are here."""
     folder = tmp_path_factory.mktemp("release") / "kraftlab-0"
     (folder / "build").mkdir(parents=True)
-    for name in ("lab", "labs", "notes", "LICENSE", "NOTICE"):
+    for name in ("lab", "compose", "labs", "notes", "LICENSE", "NOTICE"):
         (folder / name).symlink_to(ROOT / name)
     shutil.copytree(DIST, folder / "build/kafka", symlinks=True)
     shutil.copytree(BUILD / "locale", folder / "build/locale")
