@@ -46,13 +46,14 @@ install_node_packages() {
 }
 
 # install_jars POM FOLDER. Maven's repository is beside the folder, so that a restored cache has both.
+# The plugin has the version that lab-java names, whose test uses that repository as its mirror.
 install_jars() {
   local repository=${2%/*}/maven
   [[ -d $repository ]] && cmp -s "$1" "$2/pom.xml" && return
   rm -f "$2/classes.jsa"
   mkdir -p "$2" &&
-    with_retry "$2.log" mvn -q -B -U -f "$1" -Dmaven.repo.local="$repository" validate dependency:copy-dependencies \
-      -DoutputDirectory="$2" &&
+    with_retry "$2.log" mvn -q -B -U -f "$1" -Dmaven.repo.local="$repository" validate \
+      dependency:3.11.0:copy-dependencies -DoutputDirectory="$2" &&
     cp "$1" "$2/pom.xml"
 }
 
