@@ -5,13 +5,18 @@ whichever process its test runs in."""
 import contextlib
 import fcntl
 import pathlib
+import signal
 import tempfile
 
 
 @contextlib.contextmanager
 def machine_lock(name, mode):
     with open(pathlib.Path(tempfile.gettempdir()) / f"kraftlab-{name}.lock", "w") as file:
+        # The test that has the lock may take minutes, which do not count towards this test's timeout.
+        timeout = signal.setitimer(signal.ITIMER_REAL, 0)
         fcntl.flock(file, mode)
+        if any(timeout):
+            signal.setitimer(signal.ITIMER_REAL, *timeout)
         yield
 
 
