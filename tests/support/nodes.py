@@ -259,6 +259,7 @@ def java(main, *arguments, classes="", jars=None):
     log = ["-Dorg.slf4j.simpleLogger.logFile=System.out"] if main == "kafka.Kafka" else [
         "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"]
     quick = [*QUICK_JVM, "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"]
+    quick.append("--sun-misc-unsafe-memory-access=allow")  # Java would warn when Kafka unmaps an index
     if not jars and libs() and (libs() / CLASS_ARCHIVE).exists():
         quick += [f"-XX:SharedArchiveFile={libs() / CLASS_ARCHIVE}", "-Xlog:cds=off"]
     return ["java", "-Xmx512m", *quick, *log,
