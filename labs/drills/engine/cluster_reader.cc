@@ -8,6 +8,7 @@
 #include "broker/client/timestamps.h"
 #include "labs/drills/engine/attempt.h"
 #include "labs/drills/shop/shop.h"
+#include "labs/grader/model/run_data.h"
 #include "protocol/api/02_list_offsets.h"
 #include "protocol/api/23_offset_for_leader_epoch.h"
 #include "protocol/api/32_describe_configs.h"
@@ -90,7 +91,7 @@ std::optional<int> quota_rank(const kafka::DescribeClientQuotasResponse::EntryDa
 }  // namespace
 
 ToolResult<ClusterReader> ClusterReader::connect(const std::string& bootstrap) {
-  auto client = TRY(kafka::AdminClient::make(bootstrap, {{"client.id", "drill-check"},
+  auto client = TRY(kafka::AdminClient::make(bootstrap, {{"client.id", grader_client_id},
                                                          {"request.timeout.ms", "5000"},
                                                          {"default.api.timeout.ms", "5000"}}));
   client.suppress_warnings();
