@@ -15,6 +15,14 @@ FIRST = (
 )
 # The browser has to wait for Docker (support/fixed_ports.py). The solutions are many short tests, which fill the gaps.
 LAST = ("console/", "labs/solutions_test.py")
+# All workers share these files, which grade many programs. On one worker, each would take an hour or more.
+SPREAD = (
+    "labs/engine_test.py",
+    "labs/mutants_test.py",
+    "labs/slow_programs_test.py",
+    "labs/solutions_test.py",
+    "labs/steady_verdicts_test.py",
+)
 CPU_AT_START = pytest.StashKey()
 
 
@@ -27,7 +35,7 @@ def scope_of(name):
     """The tests of one scope run on one worker: they share fixtures, a Docker engine or ports."""
     if name.startswith("compose/") or (name.startswith("labs/solutions_test.py") and "[03-" in name):
         return "compose"
-    return name if name.startswith("labs/solutions_test.py") else name.partition("::")[0]
+    return name if name.startswith(SPREAD) else name.partition("::")[0]
 
 
 @pytest.hookimpl(trylast=True)
