@@ -53,6 +53,7 @@ def lab_cluster(folder, page):
 def test_kill_shows_the_election_and_the_catching_up(tmp_path, new_page):
     page = new_page()
     with lab_cluster(tmp_path, page) as addresses:
+        expect(page.get_by_label("slow failover")).to_have_count(1)  # although the brokers do not list the setting
         press(page, 1, "Kill")
         expect(cells(page)).to_have_text(["✕ dead eligible · last seen at 10", "new leader end offset 10", ""])
         expect(page.get_by_role("region", name="Quorum")).to_contain_text(re.compile("Node [23] leads in epoch"))

@@ -56,7 +56,8 @@ std::vector<Setting> settings_of(KafkaCalls& client, const std::string& topic, b
   return std::move(resource.configs);
 }
 
-// Returns one setting of a broker, or nothing if the console may not read its configuration.
+// Returns one setting of a broker, or nothing if the console may not read its configuration. A
+// broker reports kraftlab's own settings only when they are set; otherwise the result has no value.
 std::optional<Synonym> broker_setting(KafkaCalls& client, const kafka::MetadataResponse& metadata,
                                       const char* name) {
   const HostPort address = client.any();
@@ -72,11 +73,13 @@ std::optional<Synonym> broker_setting(KafkaCalls& client, const kafka::MetadataR
       {broker_resource, std::to_string(broker->node_id), std::vector<std::string>(1, name)});
   const auto reply =
       client.ask<kafka::DescribeConfigsResponse>({broker->host, broker->port}, request);
-  const auto& found = reply.message.results.at(0).configs;
-  if (found.empty()) {
+  const auto& result = reply.message.results.at(0);
+  if (result.error_code != 0) {
     return std::nullopt;
   }
-  return Synonym{found[0].name, found[0].value, found[0].config_source};
+  const auto& found = result.configs;
+  return found.empty() ? Synonym{name, std::nullopt, built_in}
+                       : Synonym{found[0].name, found[0].value, found[0].config_source};
 }
 
 // Returns the value that applies if the topic does not set it. Synonyms come in the order of their
