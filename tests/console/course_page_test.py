@@ -112,8 +112,8 @@ def test_from_lab_up_to_a_passed_lab_with_the_keyboard_alone(lab, page):
 
     with open(folder / "run", "a") as starter:
         starter.write(f"echo {shlex.quote(MARKUP)}\n")
-    expect(button(page, "Grade")).to_be_focused()
-    page.keyboard.press("Enter")
+    expect(page.locator(".step h2")).to_be_focused()
+    press(page, button(page, "Grade"))
     expect(verdict(page)).to_contain_text("Failed:")
     expect(page.get_by_role("region", name="State at the cursor")).to_be_visible()
     expect(page.locator("[role=log]")).to_have_text(re.compile(re.escape(MARKUP)))
