@@ -106,7 +106,8 @@ def test_space_must_stay_free_and_a_limit_on_size_is_a_fair_repair(learner: OnCa
 def test_the_shorter_log_of_a_replaced_leader_is_no_loss(learner: OnCall) -> None:
     learner.start("oslo", 1)
     learner.type([*learner.review("repair")[0]["commands"], "./lab cluster cut 1"])
-    learner.check_until(lambda check: states(check).get("nodes") == "not-yet")
+    # Node 1 still responds, and lacks the orders that its successor has confirmed.
+    assert states(learner.check_until(lambda check: states(check).get("confirmed") == "ok"))["lost"] == "ok"
     learner.type(["./lab cluster kill 2", "./lab cluster kill 3"])
     assert states(learner("check", status=1))["lost"] == "not-checked"
     learner.type(["./lab cluster kill 1"])

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "broker/base/text.h"
@@ -148,12 +149,23 @@ class Checkout {
     return oldest;
   }
 
+  // A leader that is cut off from the other nodes goes on naming itself. So after its write has
+  // timed out, another leader is asked.
+  int32_t node_to_ask() {
+    const std::optional<int32_t> suspect = std::exchange(timed_out_leader_, std::nullopt);
+    for (const auto& [partition, leader] : leaders_) {
+      if (suspect && leader >= 0 && leader != *suspect) {
+        return leader;
+      }
+    }
+    return kafka::any_node;
+  }
+
   // False if the partitions have never been known.
   bool find_leaders() {
     client_.forget_nodes();
     const auto response = client_.ask<kafka::MetadataResponse>(
-        kafka::any_node,
-        kafka::metadata_request(std::optional(std::vector<std::string>{"orders"})));
+        node_to_ask(), kafka::metadata_request(std::optional(std::vector<std::string>{"orders"})));
     if (response && !response->topics.empty() && !response->topics.front().partitions.empty()) {
       if (response->topics.front().partitions.size() != leaders_.size()) {
         for (auto& [queue, numbers] : std::exchange(queues_, {})) {
@@ -204,6 +216,9 @@ class Checkout {
     if (leader >= 0 && !is_rejection(code)) {
       TRY(note("uncertain", number));
     }
+    if (code == ErrorCode::RequestTimedOut) {
+      timed_out_leader_ = leader;
+    }
     const bool is_too_large = code == ErrorCode::MessageTooLarge;
     (is_too_large ? large_retry_ms_ : retry_ms_[partition]) = steady_clock_ms() + order_retry_ms;
     needs_leaders_ = needs_leaders_ || !is_too_large;
@@ -232,6 +247,7 @@ class Checkout {
 
   kafka::AdminClient client_;
   int16_t acks_;
+  std::optional<int32_t> timed_out_leader_;
   // The numbers of the orders that are not confirmed. No queue is empty.
   std::set<int64_t> unrouted_;
   std::map<Queue, std::set<int64_t>> queues_;
