@@ -112,3 +112,11 @@ def test_the_shorter_log_of_a_replaced_leader_is_no_loss(learner: OnCall) -> Non
     assert states(learner("check", status=1))["lost"] == "not-checked"
     learner.type(["./lab cluster kill 1"])
     assert "no node responded" in str(learner("check", status=1))
+
+
+@pytest.mark.long
+def test_a_repair_does_not_pass_while_a_node_is_dead(learner: OnCall) -> None:
+    learner.start("oslo", 1)
+    learner.type([*learner.review("repair")[0]["commands"], "./lab cluster kill 3"])
+    check = learner.check_until(lambda check: "nodes" in states(check))
+    assert (check["verdict"], states(check)["nodes"]) == ("not-yet", "not-yet")
