@@ -152,7 +152,10 @@ def test_the_typed_line_and_the_next_todo_stay_in_view(course, new_page, lab, wi
     start(course, page, lab)
     steps = steps_of(folder)
     for number, step in enumerate(steps, 1):
-        expect(page.locator(".todo-line")).to_be_in_viewport(ratio=0.99)
+        if number > 1 and "lesson" in steps[number - 2]:  # the mark would give the lesson away
+            expect(page.locator(".todo-line")).to_have_count(0)
+        else:
+            expect(page.locator(".todo-line")).to_be_in_viewport(ratio=0.99)
         assert page.locator(".lab-bar h1 span, .step pre").evaluate_all(IS_CUT) == []
         for old, new in step["edits"]:
             for english, russian in comments.items():
