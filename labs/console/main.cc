@@ -27,7 +27,8 @@ namespace {
 
 constexpr uint16_t usual_port = 8088;
 constexpr uint16_t ports_to_try = 20;
-constexpr int browsers_max = 64;  // connections
+// A browser keeps six connections for a minute, and one for each open page.
+constexpr int connections_max = 256;
 
 struct Options {
   ConsolePlan plan{.bootstrap = "127.0.0.1:9092"};
@@ -134,7 +135,7 @@ void run(const Options& options) {
   ConsolePlan plan = options.plan;
   plan.is_unguarded = !is_local && options.no_token;
   Console console(context, std::move(plan));
-  web::HttpServer server(context, console, browsers_max);
+  web::HttpServer server(context, console, connections_max);
   const uint16_t port = listen(server, options);
   const std::string key = token_key(options.plan.state);
   const std::string token = options.no_token ? "" : token_of_start(key);
