@@ -1,4 +1,4 @@
-"""The summary of tests/sim/hunt_bugs, with a script in place of the build and of the simulation."""
+"""tests/sim/hunt_bugs, with scripts in place of the compiler's work and of the simulation."""
 
 import os
 import shutil
@@ -24,7 +24,7 @@ BUGS = {"found": (1, ""), "lucky": (1, REASON), "rare": (0, REASON), "missed": (
     ],
 )
 def test_the_summary_counts_what_the_simulation_caught(tmp_path, names, status, summary):
-    for folder in ("protocol", "broker", "labs", "compose", "tests/sim/bugs", "bin"):
+    for folder in ("protocol", "broker", "labs", "compose", "notes", "tests/sim/bugs", "bin"):
         (tmp_path / folder).mkdir(parents=True)
     (tmp_path / "CMakeLists.txt").touch()
     (tmp_path / "broker/sim").write_text("exit 3\n")
@@ -38,3 +38,20 @@ def test_the_summary_counts_what_the_simulation_caught(tmp_path, names, status, 
     variables = os.environ | {"PATH": f"{tmp_path}/bin:{os.environ['PATH']}", "KRAFTLAB_BUILD": str(tmp_path / "build")}
     done = subprocess.run([hunt, "--bugs", names], env=variables, text=True, capture_output=True)
     assert (done.returncode, done.stdout.splitlines()[-1]) == (status, summary), done.stderr
+
+
+def test_the_copy_of_the_sources_can_be_configured(tmp_path):
+    ninja = tmp_path / "bin/ninja"
+    ninja.parent.mkdir()
+    ninja.write_text(f"""#!/bin/sh
+case $* in
+  *kraftlab-sim) ln -sf /bin/false build/kraftlab-sim ;;
+  *) exec {shutil.which("ninja")} "$@" ;;
+esac
+""")
+    ninja.chmod(0o755)
+    variables = os.environ | {"PATH": f"{ninja.parent}:{os.environ['PATH']}", "KRAFTLAB_BUILD": str(tmp_path / "build")}
+    command = [ROOT / "tests/sim/hunt_bugs", "--bugs", "votes-twice"]
+    done = subprocess.run(command, env=variables, text=True, capture_output=True)
+    assert done.returncode == 0, done.stderr
+    assert done.stdout.splitlines()[-1].startswith("1 bugs, 0 not caught")
