@@ -14,15 +14,6 @@ from support.chromium import PATIENCE_MS, chromium
 from support.fixed_ports import networks
 
 
-@pytest.hookimpl(wrapper=True, tryfirst=True)
-def pytest_runtest_protocol(item):
-    """Waits for the tests with Docker before the test's timeout begins."""
-    if "browser" not in item.fixturenames:
-        return (yield)
-    with networks(changes=False):
-        return (yield)
-
-
 @pytest.fixture(scope="session")
 def browser():
     with chromium() as started:
@@ -40,9 +31,10 @@ def new_page(browser):
         contexts.append(context)
         return context.new_page()
 
-    yield make
-    for context in contexts:
-        context.close()
+    with networks(changes=False):
+        yield make
+        for context in contexts:
+            context.close()
 
 
 @pytest.fixture
