@@ -1,6 +1,7 @@
 """The console's server, asked as its page asks it: labs/console."""
 
 import concurrent.futures
+import contextlib
 import itertools
 import json
 import pathlib
@@ -184,6 +185,15 @@ def test_long_and_broken_requests_are_refused(console):
     assert console.ask("GET", "/api/topics/a/records?limit=0").status == 400
     assert console.ask("POST", "/api/topics", ["no", "object"]).status == 400
     assert console.json("GET", "/api/console")["version"]
+
+
+def test_a_connection_past_the_limit_is_closed():
+    with Console() as console, contextlib.ExitStack() as held:
+        address = ("127.0.0.1", console.port)
+        *_, last, refused = (held.enter_context(socket.create_connection(address, timeout=30)) for _ in range(257))
+        assert refused.recv(1) == b""
+        last.sendall(f"GET /api/console HTTP/1.1\r\nHost: {console.host}\r\n\r\n".encode())
+        assert last.recv(12, socket.MSG_WAITALL) == b"HTTP/1.1 200"
 
 
 def test_an_idle_console_is_small(console):
