@@ -190,7 +190,7 @@ bool has_crashed(const Model& model, const Incarnation& start) {
 }
 
 bool has_closed_before_flush(const Model& model, const std::string& topic) {
-  return model.end && model.end->error.text.contains("client closed") &&
+  return model.end && is_closed_client_error(model.end->error.text) &&
          model.end->unchecked.contains(unflushed_write_key + topic);
 }
 

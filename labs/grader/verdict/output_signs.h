@@ -41,4 +41,10 @@ inline size_t unflushed_records_in(std::string_view text) {
   return count;
 }
 
+// Returns whether the text has franz-go's error for a record that was still queued when its client
+// was closed.
+inline bool is_closed_client_error(std::string_view text) {
+  return text.contains("client closed");
+}
+
 }  // namespace kraftlab
