@@ -157,7 +157,7 @@ class Peers {
   PeerSettings settings_;
   PeerSecurity to_brokers_;
   PeerSecurity to_controllers_;
-  std::shared_ptr<StepQueue> handshakes_ = std::make_shared<StepQueue>(loop_, 1);
+  std::shared_ptr<StepQueue> handshakes_ = std::make_shared<StepQueue>(loop_);
   std::shared_ptr<Resolver> resolver_;
   Connections connections_;
   std::vector<PeerConnection*> unsent_;

@@ -76,7 +76,6 @@ class Server : public ConnectionOwner {
   // Connections that the client has closed, and that are kept for the answers that it is owed.
   static constexpr size_t half_closed_max = 32;
   static constexpr int64_t half_closed_ms_max = 30'000;
-  static constexpr int login_steps_per_event = 8;
   // Log lines in a second about closed connections that had not authenticated.
   static constexpr size_t login_warnings_max = 20;
 
@@ -184,8 +183,8 @@ class Server : public ConnectionOwner {
   PeerLookup peer_lookup_{loop_};
   std::map<uint64_t, TimerId> half_closed_;  // by connection: its deadline
   std::map<std::string, ListenerSecurity> security_;
-  std::shared_ptr<StepQueue> handshakes_ = std::make_shared<StepQueue>(loop_, 1);
-  std::shared_ptr<StepQueue> logins_ = std::make_shared<StepQueue>(loop_, login_steps_per_event);
+  std::shared_ptr<StepQueue> handshakes_ = std::make_shared<StepQueue>(loop_);
+  std::shared_ptr<StepQueue> logins_ = std::make_shared<StepQueue>(loop_);
   Unauthenticated unauthenticated_;
   std::map<uint64_t, TimerId> login_deadlines_;  // by connection
   size_t login_warnings_ = 0;                    // in this second

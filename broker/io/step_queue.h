@@ -1,4 +1,4 @@
-// StepQueue: runs only a few costly steps in each event, so that other work can run between them.
+// StepQueue: runs only one costly step in each event, so that other work can run between them.
 // Client addresses take turns, and the steps of one address run in order.
 #pragma once
 
@@ -16,11 +16,10 @@ namespace kafka {
 
 class StepQueue : public std::enable_shared_from_this<StepQueue> {
  public:
-  // A step returns false if it had nothing to do. It then does not count toward steps_per_event.
+  // A step returns false if it had nothing to do. The next one then runs in the same event.
   using Step = std::function<bool()>;
 
-  StepQueue(EventLoop& loop, int steps_per_event)
-      : loop_(loop), steps_per_event_(steps_per_event) {}
+  explicit StepQueue(EventLoop& loop) : loop_(loop) {}
 
   void add(const std::string& address, Step step) {
     const auto [steps, is_new] = by_address_.try_emplace(address);
@@ -44,8 +43,8 @@ class StepQueue : public std::enable_shared_from_this<StepQueue> {
   }
 
   void run() {
-    for (int done = 0; done < steps_per_event_ && size_ > 0;) {
-      done += take_next()() ? 1 : 0;  // A step may add more steps.
+    for (bool has_worked = false; !has_worked && size_ > 0;) {
+      has_worked = take_next()();  // A step may add more steps.
     }
     is_posted_ = false;
     run_soon();
@@ -66,7 +65,6 @@ class StepQueue : public std::enable_shared_from_this<StepQueue> {
   }
 
   EventLoop& loop_;
-  int steps_per_event_;
   ByAddress by_address_;
   std::deque<ByAddress::iterator> turns_;
   size_t size_ = 0;
