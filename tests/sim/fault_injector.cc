@@ -332,22 +332,25 @@ void FaultInjector::kill(const Fault& fault) {
 }
 
 // A broker that stops while it registers may never learn its new epoch. Its marker of a clean stop
-// then has the old one, and the controller takes the stop for a crash.
+// then has the old one, and the controller takes the stop for a crash. Even a clean stop ends the
+// broker's claim if the ISR keeps enough members, although those may be dead and not yet fenced.
 void FaultInjector::shut_down(const Fault& fault) {
   const SimMachine& machine = cluster_.machine(fault.node);
   const bool is_starting = machine.node && !machine.node->is_serving() && !machine.is_stopping;
-  if (is_starting && may_be_the_last(fault.node)) {
+  const bool is_needed = is_starting || (somebody_is_hurt() && is_the_only_copy(fault.node));
+  if (is_needed && may_be_the_last(fault.node)) {
     cluster_.pause(fault.node, fault.for_us);
   } else {
     cluster_.stop(fault.node, fault.for_us);
   }
 }
 
-// It runs, and its claims are those of this process.
+// It runs and will go on, and its claims are those of this process.
 bool FaultInjector::keeps_its_claims(int32_t id, const MetadataImage& image) {
   const SimMachine& machine = cluster_.machine(id);
   const BrokerImage* broker = image.broker(id);
-  return machine.node && broker != nullptr && machine.node->broker_epoch() == broker->epoch;
+  return machine.node && !machine.is_stopping && broker != nullptr &&
+         machine.node->broker_epoch() == broker->epoch;
 }
 
 bool FaultInjector::may_lose_power(int32_t id) {

@@ -90,6 +90,11 @@ TEST(Simulation, AFailedTruncationIsNoCompaction) {
   EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
 }
 
+TEST(Simulation, TheLastWholeReplicaIsNotStoppedBesideDeadOnes) {
+  const Outcome outcome = run_seed({.seed = 1799587543211, .shape = {}, .without = {}});
+  EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
+}
+
 TEST(Simulation, TheSameSeedIsTheSameRun) {
   const Outcome first = run_short_seed(7, false);
   const Outcome second = run_short_seed(7, false);
