@@ -180,8 +180,13 @@ def grade_runbook(course, page, answer):
 @pytest.mark.serial  # the run must not be INCONCLUSIVE
 def test_an_unreadable_prediction_opens_its_question(course, page):
     grade_runbook(course, page, "maybe")
-    expect(page.get_by_role("group").filter(has_text="This answer was wrong")).to_be_in_viewport(timeout=180_000)
-    expect(region(page, "Verdict")).to_contain_text("program works")
+    expect(region(page, "Verdict")).to_contain_text("program works", timeout=180_000)
+    # The run has finished three steps, and the second one asks about it.
+    look = tomllib.loads((ROOT / "labs/15_quorum/questions.toml").read_text())["questions"][0]
+    answer(page, look, correctly=True)
+    button(page, "Go on to step 3").click()
+    button(page, "Go on to step 4").click()
+    expect(page.get_by_role("group").filter(has_text="This answer was wrong")).to_be_in_viewport()
 
 
 @pytest.mark.serial  # the run must not be INCONCLUSIVE
