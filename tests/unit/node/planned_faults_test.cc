@@ -373,6 +373,8 @@ TEST_F(PlannedFaultsTest, TheEvidenceSaysWhoAskedAndWhenTheAnswerLeft) {
       "error NOT_ENOUGH_REPLICAS Produce of orders at request 1 after 20 ms;"
       "lose Produce of orders at request 3");
   TestClient client = connect();
+  const int64_t asked_us =
+      std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds(1);
   EXPECT_NE(produce(client).error_code, 0);
   EXPECT_EQ(produce(client).error_code, 0);
   client.send(produce_request("orders", make_batch(), -1), 9);
@@ -383,7 +385,9 @@ TEST_F(PlannedFaultsTest, TheEvidenceSaysWhoAskedAndWhenTheAnswerLeft) {
   const std::span<const evidence::Exchange> asked = std::span(history->exchanges).last(3);
   EXPECT_EQ(asked[0].process.id, getpid());
   EXPECT_EQ(asked[0].process.group, getpgid(0));
-  EXPECT_GE(asked[0].sent_time_us, asked[0].response_time_us + 19'000);  // timers count whole ms
+  // A timer counts whole milliseconds from the start of its event, which precedes the response.
+  EXPECT_GE(asked[0].sent_time_us, asked_us + 19'000);
+  EXPECT_GT(asked[0].sent_time_us, asked[0].response_time_us);
   EXPECT_EQ(asked[1].sent_time_us, asked[1].response_time_us);
   EXPECT_TRUE(asked[2].response);
   EXPECT_EQ(asked[2].sent_time_us, 0);
